@@ -16,6 +16,17 @@ public interface RaftGroup extends ReplicatedLog {
      */
     List<Replica> replicas();
 
+    /**
+     * This replica's part in elections.
+     *
+     * @param votedFor the node it voted for in its present term, empty for none
+     * @param sure false while it withholds its vote because it may have forgotten what it promised or acknowledged
+     */
+    record Ballot(String votedFor, boolean sure) {}
+
+    /** Any thread. */
+    Ballot ballot();
+
     /** Index of the last entry that is in this replica's log, committed or not. Any thread. */
     long lastIndex();
 

@@ -9,6 +9,7 @@ import io.penstock.storage.StorageMetrics;
 import io.penstock.storage.disk.TestingDisk;
 import io.penstock.storage.journal.Journal;
 import io.penstock.storage.journal.JournalOptions;
+import io.penstock.storage.journal.SyncPolicy;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
@@ -43,7 +44,11 @@ final class RaftRig implements LogRig {
             this.name = name;
             this.disk = disk;
             this.saved = saved;
-            this.journal = Journal.open(disk, Path.of("/journal"), JOURNAL, new StorageMetrics());
+            this.journal = Journal.open(
+                    disk,
+                    Path.of("/journal"),
+                    JOURNAL.withSync(sync, JOURNAL.syncIntervalNanos()),
+                    new StorageMetrics());
             this.links = TcpPeerLinks.open(LinkOptions.local(name, "test", "secret"));
             PeerLinks seen = wrapper.apply(links);
             this.engine = RaftNode.open(new RaftOptions(name, Path.of("/raft"), disk, journal, seen, halts::add)
@@ -72,6 +77,7 @@ final class RaftRig implements LogRig {
     private final UnaryOperator<PeerLinks> wrapper;
     private final int election;
     private final int spread;
+    private final SyncPolicy sync;
 
     RaftRig() {
         this(UnaryOperator.identity());
@@ -89,6 +95,15 @@ final class RaftRig implements LogRig {
 
     /** @param election silence after which others stand, milliseconds; so long a leader waits for who was to take over */
     RaftRig(UnaryOperator<PeerLinks> wrapper, int election, int spread) {
+        this(wrapper, election, spread, SyncPolicy.ALWAYS);
+    }
+
+    RaftRig(UnaryOperator<PeerLinks> wrapper, SyncPolicy sync) {
+        this(wrapper, 500, 200, sync);
+    }
+
+    private RaftRig(UnaryOperator<PeerLinks> wrapper, int election, int spread, SyncPolicy sync) {
+        this.sync = sync;
         this.wrapper = wrapper;
         this.election = election;
         this.spread = spread;
@@ -170,9 +185,23 @@ final class RaftRig implements LogRig {
 
     @Override
     public void kill(String name) {
+        end(name, TestingDisk::processDeath);
+    }
+
+    /** The node loses its power, and all that it had not forced. */
+    void cutPower(String name) {
+        end(name, TestingDisk::forcedOnly);
+    }
+
+    /** The node is stopped in good order. */
+    void stop(String name) {
+        end(name, UnaryOperator.identity());
+    }
+
+    private void end(String name, UnaryOperator<TestingDisk> left) {
         Node node = running.remove(name);
         node.links.close();
-        disks.put(name, node.disk.processDeath());
+        disks.put(name, left.apply(node.disk));
         node.stop();
         stopped.put(name, node);
     }

@@ -47,7 +47,7 @@ public final class TestingCluster {
         final String name;
 
         /** Survives crashes. */
-        final Map<String, TestingReplica.Stored> disk = new TreeMap<>();
+        final Map<String, TestingStoredLog> disk = new TreeMap<>();
 
         final Map<String, TestingReplica> replicas = new TreeMap<>();
         boolean up = true;

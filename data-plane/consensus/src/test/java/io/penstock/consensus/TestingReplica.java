@@ -1,5 +1,6 @@
 package io.penstock.consensus;
 
+import io.penstock.consensus.TestingStoredLog.Entry;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -23,60 +24,13 @@ final class TestingReplica implements RaftGroup {
 
     private static final long MISMATCH = -1;
 
-    /** An entry: of the machine, or the engine's own when {@code bytes} is null. */
-    private record Entry(long term, long time, byte[] bytes, TestingMembership members) {}
-
-    /** What survives a crash. */
-    static final class Stored {
-        private long base;
-        private long baseTerm;
-        private TestingMembership baseMembers = TestingMembership.of(List.of());
-        private final List<Entry> entries = new ArrayList<>();
-        private long durable;
-        private long term;
-
-        /** Casts no vote: it may have forgotten one. */
-        private boolean waiting;
-
-        /** Only members told above this index let a waiting replica vote. */
-        private long waitsAbove = -1;
-
-        private long last() {
-            return base + entries.size();
-        }
-
-        private Entry entry(long index) {
-            return entries.get((int) (index - base - 1));
-        }
-
-        private long termAt(long index) {
-            return index == base ? baseTerm : index < base || index > last() ? -1 : entry(index).term;
-        }
-
-        private void cut(long lastKept) {
-            while (last() > lastKept) {
-                entries.removeLast();
-            }
-            durable = Math.min(durable, last());
-        }
-
-        private TestingMembership members(long upTo) {
-            for (long index = Math.min(upTo, last()); index > base; index--) {
-                if (entry(index).members != null) {
-                    return entry(index).members;
-                }
-            }
-            return baseMembers;
-        }
-    }
-
     private record Change(long index, CompletableFuture<Void> done) {}
 
     final TestingCluster.Node node;
     private final TestingCluster cluster;
     private final String group;
     final Snapshots snapshots;
-    private final Stored stored;
+    private final TestingStoredLog stored;
     private final int life;
     private final GroupLoop loop;
     private StateMachine machine;
@@ -114,7 +68,7 @@ final class TestingReplica implements RaftGroup {
         this.life = node.life;
         this.loop = node.loop;
         boolean fresh = !node.disk.containsKey(group);
-        this.stored = node.disk.computeIfAbsent(group, key -> new Stored());
+        this.stored = node.disk.computeIfAbsent(group, key -> new TestingStoredLog());
         if (fresh) {
             stored.baseMembers = TestingMembership.of(initialVoters);
             stored.waiting = initialVoters.isEmpty();
@@ -182,6 +136,11 @@ final class TestingReplica implements RaftGroup {
     @Override
     public long lastIndex() {
         return stored.last();
+    }
+
+    @Override
+    public Ballot ballot() {
+        return new Ballot(stored.votedFor, !stored.waiting);
     }
 
     @Override
@@ -462,7 +421,7 @@ final class TestingReplica implements RaftGroup {
         return members().majority(granting);
     }
 
-    private boolean notNewerThan(Stored other) {
+    private boolean notNewerThan(TestingStoredLog other) {
         long own = stored.termAt(stored.last());
         long its = other.termAt(other.durable);
         return own < its || (own == its && stored.last() <= other.durable);
@@ -475,10 +434,12 @@ final class TestingReplica implements RaftGroup {
                 TestingReplica voter = cluster.node(name).replicas.get(group);
                 if (voter != null && voter.started && !voter.stored.waiting) {
                     voter.stepDown(term, "");
+                    voter.stored.votedFor = node.name;
                 }
             }
         }
         stepDown(term, "");
+        stored.votedFor = node.name;
         stored.cut(stored.durable);
         cluster.boundary(node, "behind the vote of " + group);
         leading = true;
@@ -495,6 +456,7 @@ final class TestingReplica implements RaftGroup {
     void stepDown(long term, String newLeader) {
         boolean newer = term > stored.term;
         stored.term = Math.max(stored.term, term);
+        stored.votedFor = newer ? "" : stored.votedFor;
         boolean wasLeading = leading;
         leading = false;
         if (!newer && !wasLeading && leader.equals(newLeader)) {
@@ -634,7 +596,7 @@ final class TestingReplica implements RaftGroup {
         for (int i = skip; i < entries.size(); i++) {
             long index = previous + i + 1;
             Entry entry = entries.get(i);
-            if (stored.termAt(index) == entry.term) {
+            if (stored.termAt(index) == entry.term()) {
                 continue;
             }
             stored.cut(index - 1);
@@ -786,17 +748,17 @@ final class TestingReplica implements RaftGroup {
         while (applied < upTo && !closed) {
             Entry entry = stored.entry(applied + 1);
             applied++;
-            lastTime = Math.max(lastTime, entry.time);
-            if (entry.bytes != null) {
+            lastTime = Math.max(lastTime, entry.time());
+            if (entry.bytes() != null) {
                 Object held = pending.remove(applied);
                 if (held != null) {
-                    pendingBytes -= entry.bytes.length;
+                    pendingBytes -= entry.bytes().length;
                 }
                 Object attachment = held == null ? null : ((Object[]) held)[0];
-                machine.apply(applied, entry.time, entry.bytes, entry.bytes.length, attachment);
-            } else if (entry.members != null) {
+                machine.apply(applied, entry.time(), entry.bytes(), entry.bytes().length, attachment);
+            } else if (entry.members() != null) {
                 membersApplied(entry);
-            } else if (leading && entry.term == stored.term) {
+            } else if (leading && entry.term() == stored.term) {
                 leader = node.name;
                 become(Role.LEADER);
             }
@@ -811,19 +773,20 @@ final class TestingReplica implements RaftGroup {
     }
 
     private void membersApplied(Entry entry) {
-        admit(applied, entry.members);
-        if (leading && !entry.members.old().isEmpty() && stored.last() >= applied) {
+        admit(applied, entry.members());
+        if (leading && !entry.members().old().isEmpty() && stored.last() >= applied) {
             long index = append(new Entry(
                     stored.term,
                     lastTime,
                     null,
-                    new TestingMembership(entry.members.voters(), entry.members.learners(), Set.of())));
+                    new TestingMembership(
+                            entry.members().voters(), entry.members().learners(), Set.of())));
             if (!changes.isEmpty() && changes.peek().index == applied) {
                 changes.add(new Change(index, changes.remove().done));
             }
         } else if (!changes.isEmpty() && changes.peek().index <= applied) {
             changes.remove().done.complete(null);
-            if (leading && !entry.members.voters().contains(node.name)) {
+            if (leading && !entry.members().voters().contains(node.name)) {
                 stepDown(stored.term, "");
             }
         }

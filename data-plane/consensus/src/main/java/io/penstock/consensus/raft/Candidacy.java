@@ -209,7 +209,7 @@ final class Candidacy {
     private void ask(String missing, List<String> candidates) {
         long term = life.savedTerm();
         LogId last = life.lastId();
-        if (last == null || !life.mayVote()) {
+        if (last == null || !life.mayStand()) {
             return;
         }
         int needed = voters().size() / 2;
@@ -256,7 +256,7 @@ final class Candidacy {
      */
     private void stand(String missing, long term, String reason) {
         boolean settled = !group.leader().isEmpty() && !group.leader().equals(missing);
-        if (settled || life.savedTerm() != term || !life.mayVote()) {
+        if (settled || life.savedTerm() != term || !life.mayStand()) {
             return;
         }
         if (life.engine() instanceof NodeImpl present) {

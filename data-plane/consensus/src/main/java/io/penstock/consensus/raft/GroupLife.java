@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
@@ -38,6 +39,7 @@ final class GroupLife {
     private final MarkStorage marks;
     private final MemberLog members;
     private final Candidacy candidacy;
+    private final LostTail tail;
     private final Lease lease;
     private final CommitNotice notice;
     private volatile GroupTable.Row row;
@@ -64,6 +66,7 @@ final class GroupLife {
         this.members = new MemberLog(node.node(), initial, group::membersChanged);
         this.lease = new Lease(node.node(), members::present, node.electionNanos());
         this.candidacy = new Candidacy(node, group, this);
+        this.tail = new LostTail(node, group, this);
         this.notice = new CommitNotice(loop, group::idleLeader, this::tellCommitted);
         if (marks.last() != null) {
             members.put(marks.lastIndex(), Members.of(marks.last()));
@@ -105,6 +108,10 @@ final class GroupLife {
 
     Lease lease() {
         return lease;
+    }
+
+    LostTail tail() {
+        return tail;
     }
 
     Candidacy candidacy() {
@@ -159,8 +166,8 @@ final class GroupLife {
         }
         DiskPatience patience = new DiskPatience(node, group.name(), log);
         disk = patience;
-        GroupOptions fresh =
-                new GroupOptions(node.links(), lease, this::stuck, this::acknowledged, this::offers, this::learns);
+        GroupOptions fresh = new GroupOptions(
+                node.links(), lease, this::stuck, this::acknowledged, this::offers, this::learns, this::remembersAll);
         node.configure(fresh);
         fresh.setFsm(new GroupMachine(group, delivery));
         fresh.setInitialConf(new Configuration(PeerNames.peers(row.initialVoters())));
@@ -246,15 +253,37 @@ final class GroupLife {
         candidacy.heardLeader();
         GroupTable.Row present = row;
         if (present.waiting() && present.waitsAbove() < 0 && committed > 0) {
-            save(new GroupTable.Row(present.name(), present.number(), present.initialVoters(), true, committed));
+            save(present.waitingAbove(committed));
         }
     }
 
+    /** Time passes; on the watch of the node. */
+    void look(long now) {
+        if (row.memory() == GroupTable.Memory.UNSURE && engine != null && tail.regained(now)) {
+            save(row.with(GroupTable.Memory.VOTING));
+            LOG.info("group {}: this replica lacks nothing it had not forced, and votes from now on", group.name());
+        }
+        candidacy.look(now);
+    }
+
+    boolean remembersAll() {
+        return row.memory() == GroupTable.Memory.VOTING;
+    }
+
+    /** Whether this replica may stand for election, which is a vote for itself. */
+    boolean mayStand() {
+        return counts() && remembersAll();
+    }
+
+    boolean mayVoteFor(RequestVoteRequest vote) {
+        return counts() && (remembersAll() || tail.coveredBy(vote));
+    }
+
     /**
-     * Whether a vote may be cast, and what is acknowledged may count. A replica without a past was let go and taken in
+     * Whether what is acknowledged here may count towards a majority. A replica without a past was let go and taken in
      * anew once it is a learner by what was committed after a leader was first heard.
      */
-    boolean mayVote() {
+    boolean counts() {
         GroupTable.Row present = row;
         if (!present.waiting()) {
             return true;
@@ -265,8 +294,7 @@ final class GroupLife {
         if (!anew) {
             return false;
         }
-        save(new GroupTable.Row(
-                present.name(), present.number(), present.initialVoters(), false, present.waitsAbove()));
+        save(present.with(GroupTable.Memory.VOTING));
         LOG.info("group {}: this replica was taken in anew at entry {} and votes from now on", group.name(), learnerAt);
         return true;
     }
@@ -277,7 +305,7 @@ final class GroupLife {
     }
 
     private synchronized void save(GroupTable.Row next) {
-        node.table().put(next);
+        node.table().update(next);
         row = next;
     }
 

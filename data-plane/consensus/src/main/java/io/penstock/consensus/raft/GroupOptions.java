@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.option.NodeOptions;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import io.penstock.consensus.link.PeerLinks;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -15,6 +16,7 @@ final class GroupOptions extends NodeOptions {
     private final Consumer<String> acknowledged;
     private final BiFunction<String, TimeoutNowRequest, Takeover> offers;
     private final Predicate<String> learns;
+    private final BooleanSupplier mayStand;
     private volatile LinkRpcClient client;
 
     GroupOptions(
@@ -23,13 +25,15 @@ final class GroupOptions extends NodeOptions {
             Consumer<String> stuck,
             Consumer<String> acknowledged,
             BiFunction<String, TimeoutNowRequest, Takeover> offers,
-            Predicate<String> learns) {
+            Predicate<String> learns,
+            BooleanSupplier mayStand) {
         this.links = links;
         this.lease = lease;
         this.stuck = stuck;
         this.acknowledged = acknowledged;
         this.offers = offers;
         this.learns = learns;
+        this.mayStand = mayStand;
     }
 
     PeerLinks links() {
@@ -58,6 +62,11 @@ final class GroupOptions extends NodeOptions {
     /** Whether this node is a learner: what it acknowledges counts towards no majority. */
     boolean learns(String node) {
         return learns.test(node);
+    }
+
+    /** Whether this replica may ask for votes. */
+    boolean mayStand() {
+        return mayStand.getAsBoolean();
     }
 
     void client(LinkRpcClient made) {

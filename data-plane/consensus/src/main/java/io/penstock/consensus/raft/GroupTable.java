@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -22,18 +23,41 @@ final class GroupTable {
     /** Numbers below belong to logs with one voter. */
     static final int FIRST_NUMBER = 1000;
 
+    private static final String UNFORCED = " unforced";
+
+    /** How far a replica can trust what it remembers. */
+    enum Memory {
+        /** It has all it ever acknowledged, and votes. */
+        VOTING,
+        /** Its log was not forced when the process ended and may lack its end: see {@link LostTail}. */
+        UNSURE,
+        /** It was made without a past and may have forgotten one: no vote before it is taken in anew. */
+        WAITING
+    }
+
     /**
      * A group.
      *
      * @param number its number in the journal, never given twice
      * @param initialVoters whom it began with
-     * @param waiting whether it casts no vote: it was made without a past and may have forgotten one
      * @param waitsAbove only what the members are told above this index ends the waiting; -1 while not known
      */
-    record Row(String name, int number, List<String> initialVoters, boolean waiting, long waitsAbove) {
+    record Row(String name, int number, List<String> initialVoters, Memory memory, long waitsAbove) {
+        boolean waiting() {
+            return memory == Memory.WAITING;
+        }
+
+        Row with(Memory next) {
+            return new Row(name, number, initialVoters, next, waitsAbove);
+        }
+
+        Row waitingAbove(long index) {
+            return new Row(name, number, initialVoters, Memory.WAITING, index);
+        }
+
         private String encode() {
             String voters = initialVoters.stream().map(PeerNames::encode).collect(Collectors.joining(","));
-            return name + " " + number + " " + (waiting ? "waiting" : "voting") + " " + waitsAbove + " " + voters;
+            return name + " " + number + " " + memory.name().toLowerCase(Locale.ROOT) + " " + waitsAbove + " " + voters;
         }
 
         private static Row decode(String line) {
@@ -43,8 +67,8 @@ final class GroupTable {
                     : List.of(parts[4].split(",")).stream()
                             .map(PeerNames::decode)
                             .toList();
-            return new Row(
-                    parts[0], Integer.parseInt(parts[1]), voters, parts[2].equals("waiting"), Long.parseLong(parts[3]));
+            Memory memory = Memory.valueOf(parts[2].toUpperCase(Locale.ROOT));
+            return new Row(parts[0], Integer.parseInt(parts[1]), voters, memory, Long.parseLong(parts[3]));
         }
     }
 
@@ -54,6 +78,7 @@ final class GroupTable {
     private final Map<String, Row> rows = new TreeMap<>();
 
     private int nextNumber = FIRST_NUMBER;
+    private boolean unforced;
 
     /** @throws StorageException when the table cannot be read */
     GroupTable(Disk disk, Path directory) {
@@ -76,10 +101,11 @@ final class GroupTable {
             throw new CorruptRecordException(
                     path.toString(), 0, "format '" + lines[0] + "' is not one this version reads");
         }
-        nextNumber = Integer.parseInt(lines[1]);
+        unforced = lines[1].endsWith(UNFORCED);
+        nextNumber = Integer.parseInt(lines[1].replace(UNFORCED, ""));
         for (int i = 2; i < lines.length; i++) {
             Row row = Row.decode(lines[i]);
-            rows.put(row.name, row);
+            rows.put(row.name, unforced && !row.waiting() ? row.with(Memory.UNSURE) : row);
         }
     }
 
@@ -92,13 +118,34 @@ final class GroupTable {
     }
 
     synchronized Row add(String name, List<String> initialVoters) {
-        Row row = new Row(name, nextNumber, List.copyOf(initialVoters), initialVoters.isEmpty(), -1);
+        Row row = new Row(
+                name,
+                nextNumber,
+                List.copyOf(initialVoters),
+                initialVoters.isEmpty() ? Memory.WAITING : Memory.VOTING,
+                -1);
         nextNumber++;
         put(row);
         return row;
     }
 
-    synchronized void put(Row row) {
+    /** Notes whether entries are acknowledged before they are forced. Read while it says so, all voters are unsure. */
+    synchronized void unforced(boolean now) {
+        if (unforced != now) {
+            unforced = now;
+            write();
+        }
+    }
+
+    /** Changes a row; one that was removed meanwhile does not come back. */
+    synchronized void update(Row row) {
+        Row before = rows.get(row.name);
+        if (before != null && before.number == row.number) {
+            put(row);
+        }
+    }
+
+    private void put(Row row) {
         Row before = rows.put(row.name, row);
         try {
             write();
@@ -121,7 +168,7 @@ final class GroupTable {
     /** These groups are made anew, without a past, under numbers that were never given. */
     synchronized void forget(List<String> names) {
         for (String name : names) {
-            rows.put(name, new Row(name, nextNumber, List.of(), true, -1));
+            rows.put(name, new Row(name, nextNumber, List.of(), Memory.WAITING, -1));
             nextNumber++;
         }
         if (!names.isEmpty()) {
@@ -130,7 +177,7 @@ final class GroupTable {
     }
 
     private void write() {
-        List<String> lines = new ArrayList<>(List.of(FORMAT, String.valueOf(nextNumber)));
+        List<String> lines = new ArrayList<>(List.of(FORMAT, nextNumber + (unforced ? UNFORCED : "")));
         rows.values().forEach(row -> lines.add(row.encode()));
         try {
             file.write(String.join("\n", lines).getBytes(StandardCharsets.UTF_8));

@@ -102,15 +102,21 @@ final class JournalLogStorage implements LogStorage {
     public int appendEntries(List<LogEntry> entries) {
         List<JournalEntry> appended = new ArrayList<>(entries.size());
         boolean async = true;
+        boolean namesMembers = false;
         for (LogEntry entry : entries) {
             appended.add(EntryCodec.toJournal(entry));
             async &= EntryCodec.async(entry);
             if (entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION) {
                 members.appended(entry);
+                namesMembers = true;
             }
         }
         boolean durableLater = async;
         boolean done = disk.write(() -> log.appendAndWait(missing(appended), durableLater));
+        if (done && namesMembers) {
+            // Whatever sync_interval says: who lost the end of its log must still know whom to ask for it.
+            done = disk.write(log::force);
+        }
         newest = done ? entries.getLast() : null;
         return done ? entries.size() : 0;
     }

@@ -10,6 +10,7 @@ import com.alipay.sofa.jraft.rpc.RpcClient;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
 import com.alipay.sofa.jraft.util.Endpoint;
 import com.google.protobuf.InvalidProtocolBufferException;
@@ -98,6 +99,10 @@ final class LinkRpcClient implements RpcClient {
         String node = PeerNames.nodeOf(endpoint.getIp());
         if (!links.up(node)) {
             throw new RemotingException("no link to " + node);
+        }
+        if (request instanceof RequestVoteRequest && !options.mayStand()) {
+            // The engine's own timers know nothing of what this replica may have forgotten.
+            throw new RemotingException("this replica does not stand for election yet");
         }
         AppendEntriesRequest append = request instanceof AppendEntriesRequest it ? it : null;
         long carries = append == null ? 0 : lastIndex(append);

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.core.State;
+import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.error.RaftError;
@@ -30,7 +31,6 @@ import org.slf4j.LoggerFactory;
 /** A group on the Raft engine: the port towards the state machine. */
 final class RaftLog implements RaftGroup, Delivery.Taker, Proposal.Hearer {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLog.class);
-    private static final long NUDGE_NANOS = 200_000_000L;
 
     private final RaftNode node;
     private final String name;
@@ -38,6 +38,7 @@ final class RaftLog implements RaftGroup, Delivery.Taker, Proposal.Hearer {
     private final Snapshots snapshots;
     private final GroupLife life;
     private final Delivery delivery;
+    private final MemberChanges changes;
     private final Transfer transfer = new Transfer();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
@@ -81,6 +82,7 @@ final class RaftLog implements RaftGroup, Delivery.Taker, Proposal.Hearer {
         this.snapshots = snapshots;
         this.delivery = new Delivery(loop, this);
         this.life = new GroupLife(node, this, delivery, loop);
+        this.changes = new MemberChanges(this, life, delivery, loop);
     }
 
     GroupLife life() {
@@ -294,7 +296,7 @@ final class RaftLog implements RaftGroup, Delivery.Taker, Proposal.Hearer {
     }
 
     /** Runs it on a thread that may wait. */
-    private void control(Runnable task) {
+    void control(Runnable task) {
         try {
             node.control().execute(task);
         } catch (RejectedExecutionException e) {
@@ -384,7 +386,7 @@ final class RaftLog implements RaftGroup, Delivery.Taker, Proposal.Hearer {
     public CompletionStage<Void> transferLeadership(String target) {
         Node engine = life.engine();
         if (role != Role.LEADER || engine == null) {
-            return failedStage("group " + name + " is not led from node " + node.node());
+            return notLedHere();
         }
         if (transfer.active()) {
             return failedStage("leadership of group " + name + " is on its way already");
@@ -454,87 +456,26 @@ final class RaftLog implements RaftGroup, Delivery.Taker, Proposal.Hearer {
 
     @Override
     public CompletionStage<Void> addLearner(String learner) {
-        return change((engine, done) -> engine.addLearners(List.of(PeerNames.peer(learner)), done));
+        return changes.addLearner(learner);
     }
 
-    /** In two steps: the engine would go on treating its answers as a learner's, which count for nothing. */
     @Override
     public CompletionStage<Void> promote(String learner) {
-        return withdrawLearners(List.of(learner))
-                .thenCompose(nothing -> change((engine, done) -> engine.addPeer(PeerNames.peer(learner), done)));
-    }
-
-    private CompletionStage<Void> withdrawLearners(List<String> nodes) {
-        List<String> learners =
-                nodes.stream().filter(life.members().learners()::contains).toList();
-        return learners.isEmpty()
-                ? CompletableFuture.completedFuture(null)
-                : change((engine, done) -> engine.removeLearners(PeerNames.peers(learners), done));
+        return changes.promote(learner);
     }
 
     @Override
     public CompletionStage<Void> removeReplica(String replica) {
-        return life.members().learners().contains(replica)
-                ? withdrawLearners(List.of(replica))
-                : change((engine, done) -> engine.removePeer(PeerNames.peer(replica), done));
+        return changes.removeReplica(replica);
     }
 
     @Override
     public CompletionStage<Void> changeVoters(List<String> voters) {
-        return withdrawLearners(voters)
-                .thenCompose(nothing -> change((engine, done) -> {
-                    var configuration = new com.alipay.sofa.jraft.conf.Configuration(PeerNames.peers(voters));
-                    life.members().learners().stream()
-                            .filter(learner -> !voters.contains(learner))
-                            .forEach(learner -> configuration.addLearner(PeerNames.peer(learner)));
-                    engine.changePeers(configuration, done);
-                }));
+        return changes.changeVoters(voters);
     }
 
-    @FunctionalInterface
-    private interface Change {
-        void ask(Node engine, Closure done);
-    }
-
-    private CompletionStage<Void> change(Change change) {
-        Node engine = life.engine();
-        if (role != Role.LEADER || engine == null) {
-            return failedStage("group " + name + " is not led from node " + node.node());
-        }
-        CompletableFuture<Void> done = new CompletableFuture<>();
-        nudge(done);
-        control(() -> {
-            try {
-                change.ask(engine, status -> delivery.event(() -> settle(done, status)));
-            } catch (RuntimeException e) {
-                delivery.event(() -> done.completeExceptionally(e));
-            }
-        });
-        return done;
-    }
-
-    /** The engine counts a newcomer as caught up only when it answers to an entry: on a quiet group there is none. */
-    private void nudge(CompletableFuture<Void> change) {
-        loop.schedule(NUDGE_NANOS, () -> {
-            Node engine = life.engine();
-            if (change.isDone() || role != Role.LEADER || engine == null) {
-                return;
-            }
-            try {
-                engine.apply(new Task(ByteBuffer.wrap(EntryCodec.nothing()), null, term));
-            } catch (RuntimeException e) {
-                LOG.debug("group {} takes no entries: {}", name, e.toString());
-            }
-            nudge(change);
-        });
-    }
-
-    private static void settle(CompletableFuture<Void> done, Status status) {
-        if (status.isOk()) {
-            done.complete(null);
-        } else {
-            done.completeExceptionally(new IllegalStateException(status.toString()));
-        }
+    <T> CompletionStage<T> notLedHere() {
+        return failedStage("group " + name + " is not led from node " + node.node());
     }
 
     private static <T> CompletionStage<T> failedStage(String reason) {
@@ -560,6 +501,12 @@ final class RaftLog implements RaftGroup, Delivery.Taker, Proposal.Hearer {
     @Override
     public List<Replica> replicas() {
         return new ReplicaView(node, this, life).replicas();
+    }
+
+    @Override
+    public Ballot ballot() {
+        PeerId peer = PeerId.parsePeer(life.votedFor());
+        return new Ballot(peer == null || peer.isEmpty() ? "" : PeerNames.node(peer), life.remembersAll());
     }
 
     @Override

@@ -12,9 +12,11 @@ import io.penstock.consensus.link.PeerLinks;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.journal.Journal;
 import io.penstock.storage.journal.JournalGroup;
+import io.penstock.storage.journal.SyncPolicy;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -57,6 +59,7 @@ public final class RaftNode implements RaftEngine, RaftEvents {
         EngineSetup.once();
         this.options = options;
         this.table = new GroupTable(options.disk(), options.directory());
+        table.unforced(unforced());
         this.control = new ScheduledThreadPoolExecutor(
                 3, Thread.ofPlatform().name("raft-control-", 0).daemon().factory());
         control.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -65,6 +68,7 @@ public final class RaftNode implements RaftEngine, RaftEvents {
         this.appends = DefaultFixedThreadsExecutorGroupFactory.INSTANCE.newExecutorGroup(1, "raft-append", 8192, true);
         NodeManager.getInstance().addAddress(endpoint());
         options.links().serve(Rpc.CHANNEL, new Requests(this::byEngineName, votes));
+        options.links().serve(LostTail.CHANNEL, request -> votes.execute(() -> tellEnd(request)));
         options.links().serveFiles(Rpc.FILES, this::openFile);
         options.links().addListener(new Links());
         var _ = control.scheduleWithFixedDelay(this::watch, WATCH_MILLIS, WATCH_MILLIS, TimeUnit.MILLISECONDS);
@@ -77,6 +81,19 @@ public final class RaftNode implements RaftEngine, RaftEvents {
      */
     public static RaftNode open(RaftOptions options) {
         return new RaftNode(options);
+    }
+
+    private boolean unforced() {
+        return options.journal().options().sync() != SyncPolicy.ALWAYS;
+    }
+
+    private void tellEnd(PeerLinks.Request request) {
+        RaftLog log = open.get(new String(request.payload(), StandardCharsets.UTF_8));
+        if (log == null) {
+            request.fail("the group is not open here");
+        } else {
+            log.life().tail().answer(request);
+        }
     }
 
     private Endpoint endpoint() {
@@ -184,6 +201,19 @@ public final class RaftNode implements RaftEngine, RaftEvents {
         } catch (RuntimeException e) {
             LOG.debug("the append executor did not end", e);
         }
+        if (unforced()) {
+            noteCleanEnd();
+        }
+    }
+
+    private void noteCleanEnd() {
+        try {
+            table.names()
+                    .forEach(name -> journal().group(table.find(name).number()).force());
+            table.unforced(false);
+        } catch (StorageException e) {
+            LOG.warn("the logs could not be forced; the next start is as after a crash: {}", e.getMessage());
+        }
     }
 
     // --- for the groups -------------------------------------------------------------------------------------------
@@ -212,7 +242,7 @@ public final class RaftNode implements RaftEngine, RaftEvents {
     private void watch() {
         for (RaftLog group : open.values()) {
             try {
-                group.life().candidacy().look(System.nanoTime());
+                group.life().look(System.nanoTime());
             } catch (RuntimeException e) {
                 LOG.error("group {}: its leader is not watched this time", group.name(), e);
             }

@@ -94,7 +94,7 @@ final class Requests implements PeerLinks.Handler {
         if (group != null && group.life().engine() instanceof NodeImpl engine) {
             group.life().lease().sawTerm(append.getTerm());
             group.life().heardLeader(append.getCommittedIndex());
-            Replies answers = group.life().mayVote() ? replies : replies.learning();
+            Replies answers = group.life().counts() ? replies : replies.learning();
             answer(
                     answers,
                     engine.handleAppendEntriesRequest(
@@ -107,9 +107,7 @@ final class Requests implements PeerLinks.Handler {
         if (group == null || !(group.life().engine() instanceof NodeImpl engine)) {
             return;
         }
-        if (!group.life().mayVote()) {
-            answer(replies, group.life().refusal());
-        } else if (group.life().candidacy().breaksPromise(vote)) {
+        if (!group.life().mayVoteFor(vote) || group.life().candidacy().breaksPromise(vote)) {
             answer(replies, group.life().refusal());
         } else if (vote.getPreVote()) {
             Message answer = engine.handlePreVoteRequest(vote);
@@ -132,7 +130,7 @@ final class Requests implements PeerLinks.Handler {
         } else if (group.life().engine() instanceof NodeImpl engine) {
             answer(
                     replies,
-                    group.life().mayVote()
+                    group.life().mayStand()
                             ? engine.handleTimeoutNowRequest(
                                     now, new RpcRequestClosure(replies, TimeoutNowResponse.getDefaultInstance()))
                             : refusal(now.getTerm()));

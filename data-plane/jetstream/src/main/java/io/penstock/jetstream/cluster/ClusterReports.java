@@ -231,7 +231,8 @@ public final class ClusterReports {
         node.put("state", state(log.role()));
         node.put("size", replicas.size());
         node.put("quorum_needed", voters / 2 + 1);
-        node.put("committed", log.appliedIndex());
+        RaftGroup.Ballot ballot = log.ballot(); if (!ballot.sure()) { node.put("observer", true); }
+node.put("committed", log.appliedIndex());
         node.put("applied", log.appliedIndex());
         if (!log.leader().isEmpty()) {
             node.put("leader", ClusterViews.shortName(log.leader()));
@@ -241,7 +242,8 @@ public final class ClusterReports {
         }
         node.put("ever_had_leader", since > 0);
         node.put("term", log.term());
-        node.put("pterm", log.term());
+        if (!ballot.votedFor().isEmpty()) { node.put("voted_for", ClusterViews.shortName(ballot.votedFor())); }
+node.put("pterm", log.term());
         node.put("pindex", log.lastIndex());
         node.put("system_account", true);
         node.put("traffic_account", systemAccount);

@@ -119,6 +119,14 @@ public final class TestingDisk implements Disk {
         return next;
     }
 
+    /** The disk after the worst loss of power: nothing is left that was not forced. */
+    public synchronized TestingDisk forcedOnly() {
+        TestingDisk next = new TestingDisk();
+        durableNames.forEach((path, inode) -> next.adopt(path, inode.durable.clone()));
+        next.directories.addAll(directories);
+        return next;
+    }
+
     /** The disk as the next start finds it: only the process died. */
     public synchronized TestingDisk processDeath() {
         TestingDisk next = new TestingDisk();

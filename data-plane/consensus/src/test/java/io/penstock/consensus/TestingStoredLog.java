@@ -1,0 +1,52 @@
+package io.penstock.consensus;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/** What survives a crash of a {@link TestingReplica}. */
+final class TestingStoredLog {
+    /** An entry: of the machine, or the engine's own when {@code bytes} is null. */
+    record Entry(long term, long time, byte[] bytes, TestingMembership members) {}
+
+    long base;
+    long baseTerm;
+    TestingMembership baseMembers = TestingMembership.of(List.of());
+    final List<Entry> entries = new ArrayList<>();
+    long durable;
+    long term;
+    String votedFor = "";
+
+    /** Casts no vote: it may have forgotten one. */
+    boolean waiting;
+
+    /** Only members told above this index let a waiting replica vote. */
+    long waitsAbove = -1;
+
+    long last() {
+        return base + entries.size();
+    }
+
+    Entry entry(long index) {
+        return entries.get((int) (index - base - 1));
+    }
+
+    long termAt(long index) {
+        return index == base ? baseTerm : index < base || index > last() ? -1 : entry(index).term;
+    }
+
+    void cut(long lastKept) {
+        while (last() > lastKept) {
+            entries.removeLast();
+        }
+        durable = Math.min(durable, last());
+    }
+
+    TestingMembership members(long upTo) {
+        for (long index = Math.min(upTo, last()); index > base; index--) {
+            if (entry(index).members != null) {
+                return entry(index).members;
+            }
+        }
+        return baseMembers;
+    }
+}
