@@ -34,11 +34,31 @@ class StepDownTest {
     }
 
     @Test
-    void nothingMovesForTheSakeOfOneConsumer() {
-        long term = nodes.awaitLeader().log.term();
-        JsonNode answer = consumer("");
+    void aConsumerStepsDownWithItsStream() {
+        JsonNode answer = consumer("{\"placement\":{\"preferred\":\"n2\"}}");
+
         assertThat(answer.at("/type").asText()).endsWith("consumer_leader_stepdown_response");
-        refuses(answer, "consumer \"c\" is led where stream \"S\" is, step down the stream instead");
+        assertThat(answer.at("/success").asBoolean()).isTrue();
+        assertThat(nodes.awaitLeader().name).isEqualTo("n2");
+        assertThat(nodes.api("CONSUMER.INFO.S.c", "").at("/cluster/leader").asText())
+                .isEqualTo("n2");
+    }
+
+    @Test
+    void askingOverAndOverChangesTheLeaderOnceASecondAtMost() {
+        long term = nodes.awaitLeader().log.term();
+        long end = nodes.cluster.now() + 5 * SECOND;
+        while (nodes.cluster.now() < end) {
+            nodes.request(SECOND / 50, "$JS.API.STREAM.LEADER.STEPDOWN.S", "");
+            nodes.cluster.run(SECOND / 50);
+        }
+
+        assertThat(nodes.awaitLeader().log.term() - term).isBetween(2L, 6L);
+    }
+
+    @Test
+    void aConsumerSaysWhyNobodyTakesOver() {
+        long term = nodes.awaitLeader().log.term();
         refuses(consumer("{\"placement\":{\"preferred\":\"n1\"}}"), "preferred server \"n1\" is already leader");
         refuses(consumer("{\"placement\":{\"preferred\":\"x\"}}"), "preferred server \"x\" not known");
         nodes.cluster.run(5 * SECOND);

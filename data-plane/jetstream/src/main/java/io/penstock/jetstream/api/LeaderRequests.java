@@ -6,6 +6,7 @@ import io.penstock.consensus.Replica;
 import io.penstock.jetstream.JetStreamOptions;
 import io.penstock.jetstream.runtime.ApiCall;
 import io.penstock.jetstream.runtime.Engine;
+import io.penstock.jetstream.runtime.StepDowns;
 import io.penstock.jetstream.runtime.StreamRuntime;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JsError;
@@ -13,14 +14,15 @@ import io.penstock.protocol.jetstream.Placement;
 import java.util.List;
 
 /**
- * Requests to let another replica lead. Streams of one placement group have one leader, so all of them move together. A
- * consumer is led where its stream is: for its sake alone nothing moves.
+ * Requests to let another replica lead. Streams of one placement group have one leader, and a consumer is led
+ * where its stream is: all of them move together.
  */
 final class LeaderRequests {
     /** The body of a request; absent, the replica that ranks first takes over. */
     record StepDown(@JsonProperty("placement") Placement placement) {}
 
     private final JetStreamOptions options;
+    private final StepDowns stepDowns = new StepDowns();
 
     LeaderRequests(JetStreamOptions options) {
         this.options = options;
@@ -33,17 +35,7 @@ final class LeaderRequests {
     void consumer(ApiCall call, String stream, String name) throws InvalidJsonException {
         StreamRuntime owner = JsApi.stream(call, stream);
         ConsumerRequests.consumer(owner, name);
-        StepDown request = JsApi.optional(call, StepDown.class, options.strict());
-        Engine engine = owner.engine();
-        if (!engine.host().clustered()) {
-            throw JsError.CLUSTER_REQUIRED.raise();
-        }
-        if (engine.replicated() && engine.log() instanceof RaftGroup group) {
-            preferred(request.placement(), engine, group);
-            throw JsError.CLUSTER_NO_PEERS.raise("consumer \"" + name + "\" is led where stream \"" + stream
-                    + "\" is, step down the stream instead");
-        }
-        Responder.success(call, "consumer_leader_stepdown_response");
+        stepDown(call, owner, "consumer_leader_stepdown_response");
     }
 
     /** A consumer lies where its stream does, so it cannot leave a node alone. */
@@ -71,19 +63,21 @@ final class LeaderRequests {
         if (!engine.host().clustered()) {
             throw JsError.CLUSTER_REQUIRED.raise();
         }
-        if (!(engine.log() instanceof RaftGroup group)) {
+        if (!engine.replicated() || !(engine.log() instanceof RaftGroup group)) {
             // A stream with one replica is led where it is.
             Responder.success(call, type);
             return;
         }
-        group.transferLeadership(preferred(request.placement(), engine, group)).whenComplete((done, failure) -> {
-            if (failure == null) {
-                Responder.success(call, type);
-            } else {
-                Responder.error(call, type, JsError.CLUSTER_NOT_LEADER.of());
-            }
-            call.account().host().soon();
-        });
+        stepDowns
+                .ask(engine, group, preferred(request.placement(), engine, group))
+                .whenComplete((done, failure) -> {
+                    if (failure == null) {
+                        Responder.success(call, type);
+                    } else {
+                        Responder.error(call, type, JsError.CLUSTER_NOT_LEADER.of());
+                    }
+                    call.account().host().soon();
+                });
     }
 
     /** Who is to lead; empty when it does not matter. */

@@ -29,7 +29,7 @@ public final class Host {
     public static final String SOLO = "solo";
 
     /** How often a group that is to be handed over puts into its log what came while it did so. */
-    private static final int SETTLINGS = 3;
+    static final int SETTLINGS = 3;
 
     private final GroupLoop loop;
     private final JetStreamOptions options;
