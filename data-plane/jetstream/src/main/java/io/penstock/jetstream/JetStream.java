@@ -283,5 +283,10 @@ public final class JetStream implements AutoCloseable {
         public void accountDisabled(String account) {
             storage.loop.execute(() -> host.disable(account));
         }
+
+        @Override
+        public byte[] refusal(String subject) {
+            return JsApi.notEnabled(subject);
+        }
     }
 }

@@ -131,6 +131,7 @@ final class ClientSession implements ProtocolSink {
             return;
         }
         parser.setAwaitingConnect(false);
+        connection.keepAlive().greeted();
         if (stage == Stage.CONNECTED) {
             leaveAccount();
         }

@@ -14,6 +14,7 @@ final class KeepAlive {
     private static final long ROUND_TRIP_STALE = TimeUnit.HOURS.toNanos(1);
 
     private final Wire connection;
+    private final long openedAt = System.nanoTime();
     private long interval;
     private final int max;
     private ScheduledFuture<?> timer;
@@ -34,6 +35,13 @@ final class KeepAlive {
         schedule(first + first / 100 * connection.lane.random(20));
     }
 
+    /** The handshake is over: how long it took stands for the round trip until a PING is answered. */
+    void greeted() {
+        if (roundTrip == 0) {
+            roundTrip = Math.max(1, System.nanoTime() - openedAt);
+        }
+    }
+
     void setInterval(long nanos) {
         interval = nanos;
         stop();
@@ -49,7 +57,7 @@ final class KeepAlive {
             return;
         }
         long now = System.nanoTime();
-        boolean fresh = roundTrip != 0 && now - measuredAt < ROUND_TRIP_STALE;
+        boolean fresh = measuredAt != 0 && now - measuredAt < ROUND_TRIP_STALE;
         boolean heard = now - connection.lastHeard() < interval;
         if (!(heard && fresh) && connection.isReadyForPing()) {
             if (unanswered >= max) {

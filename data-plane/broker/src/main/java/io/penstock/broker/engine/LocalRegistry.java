@@ -117,4 +117,9 @@ final class LocalRegistry implements AccountRegistry {
             listener.accountDisabled(account.name());
         }
     }
+
+    /** As {@link AccountListener#refusal}; null on a server without JetStream. */
+    byte[] refusal(String subject) {
+        return listeners.isEmpty() ? null : listeners.getFirst().refusal(subject);
+    }
 }

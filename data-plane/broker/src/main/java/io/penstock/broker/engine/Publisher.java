@@ -1,6 +1,8 @@
 package io.penstock.broker.engine;
 
 import io.penstock.broker.ConnectRequest;
+import io.penstock.broker.ConnectionKind;
+import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.protocol.ProtocolParser;
 import io.penstock.protocol.SubjectMappings;
@@ -14,6 +16,7 @@ final class Publisher {
     private static final byte[] ROUTED_REPLY = bytes("_GR_.");
     private static final byte[] SERVICE_REPLY = bytes("_R_.");
     private static final byte[] ACK = bytes("$JS.ACK.");
+    private static final byte[] API = bytes("$JS.API.");
     private static final byte[] RAFT = bytes("$NRG.");
     private static final int NO_RESPONDERS_FIXED = "NATS/1.0 503\r\nNats-Subject: \r\n\r\n".length();
 
@@ -82,9 +85,25 @@ final class Publisher {
             return;
         }
         int receivers = Router.route(lane, message);
-        if (receivers == 0 && message.replyLength > 0 && request.noResponders()) {
+        if (receivers == 0 && message.replyLength > 0 && !refuseJetStream(message) && request.noResponders()) {
             tellNoResponders(message);
         }
+    }
+
+    /** Only behind routing: an account without JetStream may import the API of another. */
+    private boolean refuseJetStream(Frame message) {
+        if (account.jetStream() != null
+                || !startsWith(message.subjectBytes, message.subjectOffset, message.subjectLength, API)) {
+            return false;
+        }
+        byte[] refusal = connection.engine.registry().refusal(message.subject());
+        if (refusal == null) {
+            return false;
+        }
+        InternalClient client = account.internalClient(ConnectionKind.JETSTREAM);
+        client.publish(message.reply(), null, new byte[0], refusal);
+        client.flush();
+        return true;
     }
 
     private boolean isOnlyTraced(Frame message) {

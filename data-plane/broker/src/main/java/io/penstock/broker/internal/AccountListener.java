@@ -10,4 +10,13 @@ public interface AccountListener {
 
     /** JetStream was turned off for the account; its data stays where it is. */
     void accountDisabled(String account);
+
+    /**
+     * The answer to a request of the API that nobody took, of an account without JetStream; on the client's event loop.
+     *
+     * @return null when it is to have no responder
+     */
+    default byte[] refusal(String subject) {
+        return null;
+    }
 }

@@ -247,9 +247,26 @@ public final class SystemServices {
         }
         if (endpoint.equals("CONNS")) {
             replies.raw(question, Json.bytes(reports.connections(known)));
+        } else if (endpoint.equals("JSZ")) {
+            replies.data(question, jetStreamOf(account, known != null, options));
         } else {
             answer(question, endpoint, account, force(endpoint, account, options));
         }
+    }
+
+    /** An account's part of the server's page; the texts are nats-server's. */
+    private JsonNode jetStreamOf(String account, boolean known, ObjectNode options) throws SystemRequestException {
+        options.remove(List.of("offset", "limit", "leader_only"));
+        JsonNode page = endpoints.get("JSZ").answer(new SystemRequest("JSZ", account, options));
+        if (page.path("disabled").asBoolean()) {
+            throw new SystemRequestException(INTERNAL_ERROR, "jetstream not enabled");
+        }
+        JsonNode detail = page.path("account_details").get(0);
+        if (detail == null) {
+            throw new SystemRequestException(
+                    INTERNAL_ERROR, "account \"" + account + "\" " + (known ? "not jetstream enabled" : "not found"));
+        }
+        return detail;
     }
 
     private void ownQuestion(Question question, String endpoint) throws SystemRequestException {

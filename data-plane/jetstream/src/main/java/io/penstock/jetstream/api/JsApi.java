@@ -263,6 +263,12 @@ public final class JsApi implements Host.ApiHandler {
         }
     }
 
+    /** What an account without JetStream is answered on a subject of the API; null when that is no request. Any thread. */
+    public static byte[] notEnabled(String subject) {
+        String type = responseType(subject.split("\\.", -1));
+        return type.equals("system_response") ? null : Responder.error(type, JsError.NOT_ENABLED_FOR_ACCOUNT.of());
+    }
+
     /** The type an answer to this subject carries. */
     public static String responseType(String[] tokens) {
         String area = tokens[2];

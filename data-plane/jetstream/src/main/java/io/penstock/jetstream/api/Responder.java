@@ -15,7 +15,7 @@ public final class Responder {
     private Responder() {}
 
     public static void ok(ApiCall call, String type, ObjectNode fields) {
-        send(call, type, null, fields);
+        send(call, false, answer(type, null, fields));
     }
 
     public static void success(ApiCall call, String type) {
@@ -30,6 +30,10 @@ public final class Responder {
     }
 
     public static void error(ApiCall call, String type, ApiError error) {
+        send(call, true, error(type, error));
+    }
+
+    static byte[] error(String type, ApiError error) {
         ObjectNode fields = JetStreamJson.object();
         switch (type) {
             case "stream_names_response", "stream_list_response" -> page(fields).putNull("streams");
@@ -44,22 +48,25 @@ public final class Responder {
                 // The others have nothing beside the error.
             }
         }
-        send(call, type, error, fields);
+        return answer(type, error, fields);
     }
 
     private static ObjectNode page(ObjectNode fields) {
         return fields.put("total", 0).put("offset", 0).put("limit", 0);
     }
 
-    private static void send(ApiCall call, String type, ApiError error, ObjectNode fields) {
+    private static byte[] answer(String type, ApiError error, ObjectNode fields) {
         ObjectNode response = JetStreamJson.object();
         response.put("type", PREFIX + type);
         if (error != null) {
             response.set("error", JetStreamJson.tree(error));
         }
         response.setAll(fields);
-        byte[] bytes = JetStreamJson.write(response);
-        call.account().countApi(error != null);
+        return JetStreamJson.write(response);
+    }
+
+    private static void send(ApiCall call, boolean failed, byte[] bytes) {
+        call.account().countApi(failed);
         if (call.reply() != null) {
             call.account().send(call.reply(), null, Headers.NONE, bytes);
         }

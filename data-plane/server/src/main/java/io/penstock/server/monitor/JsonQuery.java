@@ -2,6 +2,7 @@ package io.penstock.server.monitor;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.function.Predicate;
 
 /** The body of a request on the system account. */
 final class JsonQuery implements Query {
@@ -14,27 +15,34 @@ final class JsonQuery implements Query {
         this.account = account;
     }
 
-    @Override
-    public boolean flag(String name, String field) {
-        return options.path(field).asBoolean();
+    private JsonNode option(String field, Predicate<JsonNode> fits, String wanted) throws PageException {
+        JsonNode value = options.path(field);
+        if (!value.isMissingNode() && !value.isNull() && !fits.test(value)) {
+            throw new PageException(400, "option \"" + field + "\" must be " + wanted);
+        }
+        return value;
     }
 
     @Override
-    public long whole(String name, String field, long otherwise) {
-        return options.path(field).asLong(otherwise);
+    public boolean flag(String name, String field) throws PageException {
+        return option(field, JsonNode::isBoolean, "true or false").asBoolean();
     }
 
     @Override
-    public String text(String name, String field) {
+    public long whole(String name, String field, long otherwise) throws PageException {
+        return option(field, JsonNode::isIntegralNumber, "a whole number").asLong(otherwise);
+    }
+
+    @Override
+    public String text(String name, String field) throws PageException {
         if (account != null && (field.equals("account") || field.equals("acc"))) {
             return account;
         }
-        JsonNode value = options.path(field);
-        return value.isMissingNode() || value.isNull() ? "" : value.asText();
+        return option(field, JsonNode::isTextual, "a string").asText("");
     }
 
     @Override
-    public Subscriptions subscriptions() {
+    public Subscriptions subscriptions() throws PageException {
         if (flag("", "subscriptions_detail")) {
             return Subscriptions.DETAIL;
         }

@@ -30,7 +30,7 @@ interface Query {
     long whole(String name, String field, long otherwise) throws PageException;
 
     /** Empty when absent. */
-    String text(String name, String field);
+    String text(String name, String field) throws PageException;
 
     Subscriptions subscriptions() throws PageException;
 

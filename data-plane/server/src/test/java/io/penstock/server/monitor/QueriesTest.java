@@ -45,7 +45,7 @@ class QueriesTest {
     }
 
     @Test
-    void confinesAnAccountToItself() {
+    void confinesAnAccountToItself() throws Exception {
         Query query = new JsonQuery(Nodes.object().put("account", "B").put("acc", "B"), "A");
 
         assertThat(query.text("acc", "account")).isEqualTo("A");
