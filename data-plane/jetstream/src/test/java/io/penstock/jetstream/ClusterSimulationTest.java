@@ -73,7 +73,7 @@ class ClusterSimulationTest {
         }
 
         private void step() {
-            switch (random.nextInt(20)) {
+            switch (random.nextInt(22)) {
                 case 0, 1, 2 -> create();
                 case 3 -> delete();
                 case 4, 5, 6, 7, 8 -> publish();
@@ -85,6 +85,7 @@ class ClusterSimulationTest {
                 case 16 -> stepDown();
                 case 17 -> wipe();
                 case 18 -> cluster.nodes.run(random.nextLong(5 * SECOND));
+                case 19, 20 -> update();
                 default -> names();
             }
         }
@@ -139,6 +140,22 @@ class ClusterSimulationTest {
             String name = any();
             if (name != null) {
                 cluster.api("STREAM.PEER.REMOVE." + name, "{\"peer\":\"n" + (1 + random.nextInt(4)) + "\"}");
+            }
+        }
+
+        /** Up to three changes in a row, so that the later ones meet the stream on its way. */
+        private void update() {
+            String name = any();
+            for (int left = name == null ? 0 : 1 + random.nextInt(3); left > 0; left--) {
+                int replicas = 3 + random.nextInt(2);
+                JsonNode answer = cluster.update(name, replicas, name + ".>", "\"description\":\"d" + values++ + "\"");
+                if (answer != null && answer.has("error")) {
+                    assertThat(answer.at("/error/err_code").asInt())
+                            .as(answer.toString())
+                            .isIn(10005, 10008, 10124);
+                }
+                cluster.nodes.run(random.nextLong(SECOND / 2));
+                publish();
             }
         }
 
@@ -245,7 +262,9 @@ class ClusterSimulationTest {
                 JsonNode info = cluster.api("STREAM.INFO." + name, "");
                 if (info == null
                         || info.get("error") != null
-                        || info.path("cluster").path("replicas").size() != 2) {
+                        || info.path("cluster").has("desired")
+                        || info.at("/cluster/replicas").size()
+                                != info.at("/config/num_replicas").asInt() - 1) {
                     unsettled = name + ": " + info;
                     return false;
                 }

@@ -303,4 +303,11 @@ final class TestingMembers {
         Message ack = request(router, SECOND, subject, payload, "Nats-Msg-Id", id);
         return ack == null || ack.payload().isEmpty() ? null : TestingNode.json(ack);
     }
+
+    JsonNode update(String name, int replicas, String subject, String more) {
+        return api(
+                "STREAM.UPDATE." + name,
+                "{\"name\":\"%s\",\"subjects\":[\"%s\"],\"num_replicas\":%d%s}"
+                        .formatted(name, subject, replicas, more.isEmpty() ? "" : "," + more));
+    }
 }

@@ -2,11 +2,14 @@ package io.penstock.jetstream.api;
 
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.Replica;
+import io.penstock.jetstream.runtime.Assignments;
 import io.penstock.jetstream.runtime.Engine;
 import io.penstock.jetstream.runtime.PeerViews;
+import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.ClusterInfo;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.PeerInfo;
+import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -36,7 +39,19 @@ public final class ClusterViews {
                 engine.leaderSince() == 0 ? null : GoTime.instant(engine.leaderSince()),
                 true,
                 engine.options().systemAccount(),
-                others);
+                others,
+                null);
+    }
+
+    /** Where a stream is to be; null when it is there. */
+    static Assignments.Desired desired(Engine engine, StreamMachine stream) {
+        return engine.host().clustered() ? engine.host().assignments().desired(stream) : null;
+    }
+
+    /** A stream's configuration with the replicas and the placement that were asked for, which it may not have yet. */
+    static StreamConfig config(Engine engine, StreamMachine stream) {
+        Assignments.Desired desired = desired(engine, stream);
+        return desired == null ? stream.config() : stream.config().placedAs(desired.config());
     }
 
     /** The short name of a node that requests and answers use for it. */

@@ -104,8 +104,9 @@ final class ConsumerChanges {
         if (limits == null) {
             throw JsError.NO_LIMITS.raise();
         }
-        ConsumerConfig config =
-                new ConsumerConfigRules(options, limits, stream.machine().config(), request.pedantic()).check(asked);
+        ConsumerConfig config = new ConsumerConfigRules(
+                        options, limits, ClusterViews.config(stream.engine(), stream.machine()), request.pedantic())
+                .check(asked);
         String id = name.isEmpty() ? freeName(stream, account.host().random()) : name;
         if (id.getBytes(StandardCharsets.UTF_8).length > StreamConfigRules.MAX_NAME) {
             throw JsError.CONSUMER_NAME_TOO_LONG.raise(StreamConfigRules.MAX_NAME);

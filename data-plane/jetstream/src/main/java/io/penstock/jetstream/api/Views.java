@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.ServerIdentity;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.runtime.AccountRuntime;
+import io.penstock.jetstream.runtime.Assignments;
 import io.penstock.jetstream.runtime.ConsumerRuntime;
 import io.penstock.jetstream.runtime.Engine;
 import io.penstock.jetstream.runtime.Resources;
@@ -70,7 +71,9 @@ public final class Views {
             boolean leader,
             Map<String, Long> subjects,
             List<Long> deleted) {
-        StreamConfig config = machine.config();
+        StreamConfig config = ClusterViews.config(engine, machine);
+        Assignments.Desired desired = ClusterViews.desired(engine, machine);
+        ClusterInfo cluster = cluster(engine, leader);
         if (versions) {
             config = config.toBuilder().metadata(withVersion(config.metadata())).build();
         }
@@ -80,7 +83,7 @@ public final class Views {
                 GoTime.instant(machine.created()),
                 state(machine, subjects, deleted),
                 domain,
-                cluster(engine, leader),
+                desired == null ? cluster : cluster.movingTo(desired.cluster()),
                 GoTime.instant(engine.loop().now()));
     }
 
@@ -131,7 +134,7 @@ public final class Views {
                 stream.config().name(),
                 consumer.name(),
                 GoTime.instant(consumer.created()),
-                config(stream, consumer, versions),
+                config(ClusterViews.config(engine, stream), consumer, versions),
                 new SequenceInfo(
                         consumer.deliveredConsumer(), consumer.deliveredStream(), time(consumer.deliveredAt())),
                 new SequenceInfo(consumer.ackFloorConsumer(), consumer.ackFloorStream(), time(consumer.ackedAt())),
@@ -147,9 +150,9 @@ public final class Views {
     }
 
     /** Never with more replicas than the stream has, which may have had more when the consumer was made. */
-    private static ConsumerConfig config(StreamMachine stream, ConsumerState consumer, boolean versions) {
+    private static ConsumerConfig config(StreamConfig stream, ConsumerState consumer, boolean versions) {
         ConsumerConfig config = consumer.config();
-        int most = stream.config().numReplicas();
+        int most = stream.numReplicas();
         if (config.numReplicas() > most) {
             config = config.toBuilder().numReplicas(most).build();
         }

@@ -13,6 +13,7 @@ import io.penstock.jetstream.runtime.GroupAssignment;
 import io.penstock.jetstream.runtime.Host;
 import io.penstock.jetstream.runtime.RestoreTarget;
 import io.penstock.jetstream.runtime.StreamAssignment;
+import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StorageException;
@@ -359,6 +360,11 @@ public final class ClusterNode implements ClusterMember {
     @Override
     public List<String> replicas(String group) {
         return machine.state().replicas(group);
+    }
+
+    @Override
+    public Desired desired(StreamMachine stream) {
+        return reports.desired(stream);
     }
 
     @Override

@@ -6,10 +6,12 @@ import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.Replica;
 import io.penstock.consensus.ReplicatedLog.Role;
 import io.penstock.jetstream.api.ClusterViews;
+import io.penstock.jetstream.runtime.Assignments;
 import io.penstock.jetstream.runtime.Engine;
 import io.penstock.jetstream.runtime.Host;
 import io.penstock.jetstream.runtime.StreamAssignment;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.protocol.jetstream.DesiredCluster;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.PeerInfo;
@@ -181,6 +183,32 @@ public final class ClusterReports {
         return found == null ? List.of() : machine.state().replicas(found.group());
     }
 
+    /** As {@link Assignments#desired}. */
+    Assignments.Desired desired(StreamMachine stream) {
+        StreamAssignment found =
+                machine.state().stream(stream.account(), stream.config().name());
+        if (found == null || found.generation() != stream.generation() || found.version() < stream.version()) {
+            return null;
+        }
+        MetaState.Move move = machine.state().move(found);
+        if (move == null) {
+            return found.version() == stream.version() ? null : new Assignments.Desired(found.config(), null);
+        }
+        List<DesiredCluster.Peer> peers = machine.state().replicas(found.target()).stream()
+                .map(node -> new DesiredCluster.Peer(node, !nodes.online(node), ClusterViews.shortName(node)))
+                .toList();
+        boolean quorum = peers.stream().filter(peer -> !peer.offline()).count() * 2 > peers.size();
+        return new Assignments.Desired(
+                move.desired(),
+                new DesiredCluster(
+                        GoTime.instant(move.since()),
+                        settings.cluster(),
+                        peers,
+                        new DesiredCluster.Origin(
+                                found.config().numReplicas(), found.config().placement()),
+                        quorum ? DesiredCluster.Status.COPYING : DesiredCluster.Status.NO_QUORUM));
+    }
+
     /** Whether this node leads the metadata. */
     public boolean leadsMeta() {
         return machine.leading();
@@ -231,8 +259,11 @@ public final class ClusterReports {
         node.put("state", state(log.role()));
         node.put("size", replicas.size());
         node.put("quorum_needed", voters / 2 + 1);
-        RaftGroup.Ballot ballot = log.ballot(); if (!ballot.sure()) { node.put("observer", true); }
-node.put("committed", log.appliedIndex());
+        RaftGroup.Ballot ballot = log.ballot();
+        if (!ballot.sure()) {
+            node.put("observer", true);
+        }
+        node.put("committed", log.appliedIndex());
         node.put("applied", log.appliedIndex());
         if (!log.leader().isEmpty()) {
             node.put("leader", ClusterViews.shortName(log.leader()));
@@ -242,8 +273,10 @@ node.put("committed", log.appliedIndex());
         }
         node.put("ever_had_leader", since > 0);
         node.put("term", log.term());
-        if (!ballot.votedFor().isEmpty()) { node.put("voted_for", ClusterViews.shortName(ballot.votedFor())); }
-node.put("pterm", log.term());
+        if (!ballot.votedFor().isEmpty()) {
+            node.put("voted_for", ClusterViews.shortName(ballot.votedFor()));
+        }
+        node.put("pterm", log.term());
         node.put("pindex", log.lastIndex());
         node.put("system_account", true);
         node.put("traffic_account", systemAccount);

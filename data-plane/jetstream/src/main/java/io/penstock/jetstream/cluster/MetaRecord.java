@@ -37,12 +37,16 @@ sealed interface MetaRecord {
             implements MetaRecord {}
 
     /**
-     * A stream goes on its way to another group, or stays after all.
+     * A stream gets a configuration, and goes on its way to another group or stays. Replicas and placement hold once it is
+     * there, all else at once.
      *
      * @param target the group, empty to stay
-     * @param config JSON of the configuration it has once it is there
+     * @param config JSON
+     * @param version of the assignment this was worked out from: it fits no other. 0 for any
+     * @param request who asked, or null
      */
-    record StreamMoving(String account, String stream, long generation, String target, byte[] config)
+    record StreamChanged(
+            String account, String stream, long generation, String target, byte[] config, long version, Request request)
             implements MetaRecord {}
 
     /**
@@ -83,13 +87,11 @@ sealed interface MetaRecord {
                 out.block(r.config()).text(r.group());
                 request(out, r.request());
             }
-            case StreamMoving r ->
-                out.u8(8)
-                        .text(r.account())
-                        .text(r.stream())
-                        .varint(r.generation())
-                        .text(r.target())
-                        .block(r.config());
+            case StreamChanged r -> {
+                out.u8(11).text(r.account()).text(r.stream()).varint(r.generation());
+                out.text(r.target()).block(r.config()).varint(r.version());
+                request(out, r.request());
+            }
             case StreamMoved r ->
                 out.u8(9)
                         .text(r.account())
@@ -110,9 +112,11 @@ sealed interface MetaRecord {
             case 5 -> new Cleared(in.text(), in.text());
             case 6 -> new StreamSet(in.text(), in.text(), in.varint(), in.block(), in.text(), request(in));
             case 7 -> new StreamDeleted(in.text(), in.text(), in.varint());
-            case 8 -> new StreamMoving(in.text(), in.text(), in.varint(), in.text(), in.block());
+            case 8 -> new StreamChanged(in.text(), in.text(), in.varint(), in.text(), in.block(), 0, null);
             case 9 -> new StreamMoved(in.text(), in.text(), in.varint(), in.varint());
             case 10 -> new Forgot(in.text(), in.text());
+            case 11 ->
+                new StreamChanged(in.text(), in.text(), in.varint(), in.text(), in.block(), in.varint(), request(in));
             default ->
                 throw new IllegalStateException("metadata record of unknown type " + type
                         + ": it was written by a newer version; run the newest version on all nodes");

@@ -18,7 +18,8 @@ import java.util.function.Consumer;
  * Owned by the loop.
  */
 final class MetaState {
-    private static final int FORMAT = 1;
+    /** Format 1, which does not say since when a stream moves, is read too. */
+    private static final int FORMAT = 2;
 
     /** Hears of each change, after it. */
     interface Listener {
@@ -31,15 +32,21 @@ final class MetaState {
         void removed(String account, String stream, long generation);
     }
 
-    private static final byte[] NONE = {};
-
     /**
      * A stream.
      *
      * @param config its configuration as the log has it
-     * @param next the one it has once it is where it is going; empty when it stays
+     * @param move null when it stays
      */
-    private record Row(StreamAssignment assignment, byte[] config, byte[] next) {}
+    private record Row(StreamAssignment assignment, byte[] config, Move move) {}
+
+    /**
+     * A stream's way to another group.
+     *
+     * @param desired the configuration it has once it is there
+     * @param since when it set out, nanoseconds since the epoch
+     */
+    record Move(StreamConfig desired, long since) {}
 
     private long origin;
     private final TreeMap<String, NodeEntry> nodes = new TreeMap<>();
@@ -72,7 +79,7 @@ final class MetaState {
             case MetaRecord.Forgot r ->
                 groups.containsKey(r.group()) && forgot(groups.get(r.group()), r.node(), listener);
             case MetaRecord.StreamSet r -> set(index, now, r, live, listener);
-            case MetaRecord.StreamMoving r -> moving(index, r, listener);
+            case MetaRecord.StreamChanged r -> change(index, now, r, live, listener);
             case MetaRecord.StreamMoved r -> moved(index, r, listener);
             case MetaRecord.StreamDeleted r -> delete(r, listener);
         };
@@ -177,28 +184,31 @@ final class MetaState {
                 before == null ? origin + index : before.generation(),
                 origin + index,
                 null);
-        put(before, after, r.config(), NONE);
+        put(before, after, r.config(), null);
         listener.stream(live && r.request() != null ? asked(after, r.request()) : after);
         return true;
     }
 
     private static StreamAssignment asked(StreamAssignment a, StreamAssignment.Request request) {
         return new StreamAssignment(
-                a.account(), a.config(), a.group(), a.created(), a.generation(), a.version(), request);
+                a.account(), a.config(), a.group(), a.created(), a.generation(), a.version(), request, a.target());
     }
 
-    private boolean moving(long index, MetaRecord.StreamMoving r, Listener listener) {
+    private boolean change(long index, long now, MetaRecord.StreamChanged r, boolean live, Listener listener) {
         StreamAssignment before = stream(r.account(), r.stream());
         boolean fits = before != null
                 && before.generation() == r.generation()
-                && !before.target().equals(r.target())
+                && (r.version() == 0 || before.version() == r.version())
                 && !before.group().equals(r.target());
         if (!fits) {
             return false;
         }
-        StreamAssignment after = placed(before, before.config(), before.group(), origin + index, r.target());
-        put(before, after, row(before).config(), r.target().isEmpty() ? NONE : r.config());
-        listener.stream(after);
+        StreamConfig desired = JetStreamJson.readOwn(r.config(), StreamConfig.class);
+        boolean stays = r.target().isEmpty();
+        StreamConfig config = stays ? desired : desired.placedAs(before.config());
+        StreamAssignment after = placed(before, config, before.group(), origin + index, r.target());
+        put(before, after, JetStreamJson.write(config), stays ? null : new Move(desired, now));
+        listener.stream(live && r.request() != null ? asked(after, r.request()) : after);
         return true;
     }
 
@@ -211,10 +221,9 @@ final class MetaState {
         if (!fits) {
             return false;
         }
-        byte[] config = row(before).next();
-        StreamConfig parsed = JetStreamJson.readOwn(config, StreamConfig.class);
-        StreamAssignment after = placed(before, parsed, before.target(), origin + index, "");
-        put(before, after, config, NONE);
+        StreamConfig config = desired(before);
+        StreamAssignment after = placed(before, config, before.target(), origin + index, "");
+        put(before, after, JetStreamJson.write(config), null);
         listener.stream(after);
         return true;
     }
@@ -228,12 +237,12 @@ final class MetaState {
         return streams.get(stream.account()).get(stream.stream());
     }
 
-    private void put(StreamAssignment before, StreamAssignment after, byte[] config, byte[] next) {
+    private void put(StreamAssignment before, StreamAssignment after, byte[] config, Move move) {
         if (before != null) {
             unlist(before);
         }
         streams.computeIfAbsent(after.account(), a -> new TreeMap<>())
-                .put(after.stream(), new Row(after, config, next));
+                .put(after.stream(), new Row(after, config, move));
         list(after.group(), after);
         if (!after.target().isEmpty()) {
             list(after.target(), after);
@@ -301,6 +310,17 @@ final class MetaState {
         return row == null ? null : row.assignment();
     }
 
+    /** The move of a stream that is there; null when it stays. */
+    Move move(StreamAssignment stream) {
+        return stream.target().isEmpty() ? null : row(stream).move();
+    }
+
+    /** The configuration last asked for of a stream that is there. */
+    StreamConfig desired(StreamAssignment stream) {
+        Move move = move(stream);
+        return move == null ? stream.config() : move.desired();
+    }
+
     /** The account's streams in the order of their names. */
     List<StreamAssignment> streams(String account) {
         TreeMap<String, Row> rows = streams.get(account);
@@ -365,8 +385,13 @@ final class MetaState {
             for (Row row : rows.values()) {
                 StreamAssignment a = row.assignment();
                 out.text(a.account()).block(row.config()).text(a.group());
-                out.text(a.target()).block(row.next());
+                out.text(a.target())
+                        .block(
+                                row.move() == null
+                                        ? new byte[0]
+                                        : JetStreamJson.write(row.move().desired()));
                 out.varint(a.created()).varint(a.generation()).varint(a.version());
+                out.varint(row.move() == null ? 0 : row.move().since());
             }
         }
         return out.toBytes();
@@ -375,7 +400,7 @@ final class MetaState {
     static MetaState decode(byte[] bytes) {
         ByteReader in = new ByteReader(bytes);
         int format = in.u8();
-        if (format != FORMAT) {
+        if (format < 1 || format > FORMAT) {
             throw new IllegalStateException("metadata of unknown format " + format);
         }
         MetaState state = new MetaState();
@@ -409,7 +434,9 @@ final class MetaState {
             StreamConfig parsed = JetStreamJson.readOwn(config, StreamConfig.class);
             StreamAssignment stream =
                     new StreamAssignment(account, parsed, group, in.varint(), in.varint(), in.varint(), null, target);
-            state.put(null, stream, config, next);
+            long since = format == 1 ? stream.created() : in.varint();
+            Move move = target.isEmpty() ? null : new Move(JetStreamJson.readOwn(next, StreamConfig.class), since);
+            state.put(null, stream, config, move);
         }
         return state;
     }

@@ -28,6 +28,7 @@ final class RestoredInCluster implements RestoreTarget {
     private final MetaMachine machine;
     private final StreamGroups placing;
     private final StreamApi api;
+    private final StreamLists lists;
     private final AccountRuntime account;
     private final StreamConfig config;
 
@@ -36,12 +37,14 @@ final class RestoredInCluster implements RestoreTarget {
             MetaMachine machine,
             StreamGroups placing,
             StreamApi api,
+            StreamLists lists,
             AccountRuntime account,
             StreamConfig asked) {
         this.host = host;
         this.machine = machine;
         this.placing = placing;
         this.api = api;
+        this.lists = lists;
         this.account = account;
         this.config = api.rules(account, asked, false).check(asked);
     }
@@ -147,7 +150,7 @@ final class RestoredInCluster implements RestoreTarget {
         } else if (host.loop().steady() - until > 0 || account.client() == null) {
             outcome.unknown(new IllegalStateException("the stream is not yet where it should be"));
         } else if (now.target().isEmpty() && now.group().equals(group)) {
-            api.gather(account.name(), List.of(config.name()), found -> {
+            lists.gather(account.name(), List.of(config.name()), found -> {
                 if (found.get(config.name()) instanceof ObjectNode info) {
                     outcome.done(info);
                 } else {

@@ -1,20 +1,16 @@
 package io.penstock.jetstream.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.jetstream.api.ClusterBodies;
 import io.penstock.jetstream.api.JsApi;
 import io.penstock.jetstream.api.Responder;
 import io.penstock.jetstream.api.StreamConfigRules;
-import io.penstock.jetstream.api.Views;
 import io.penstock.jetstream.runtime.AccountRuntime;
 import io.penstock.jetstream.runtime.ApiCall;
 import io.penstock.jetstream.runtime.Host;
 import io.penstock.jetstream.runtime.RestoreTarget;
 import io.penstock.jetstream.runtime.StreamAssignment;
-import io.penstock.jetstream.runtime.StreamRuntime;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.InvalidJsonException;
@@ -22,17 +18,13 @@ import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StreamConfig;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 /**
  * Requests of accounts in a cluster: those that concern the metadata are answered by its leader, those of a stream are
@@ -40,7 +32,7 @@ import java.util.function.Consumer;
  */
 final class StreamApi {
     private static final String CANCEL_TYPE = "stream_cancel_move_response";
-    private static final Duration GATHER = Duration.ofSeconds(2);
+    private static final String UPDATE_TYPE = "stream_update_response";
 
     /** Errors that another node may know better than to send wait so long. */
     static final long DELAY_NANOS = 500_000_000L;
@@ -51,9 +43,8 @@ final class StreamApi {
     private final Host host;
     private final MetaMachine machine;
     private final GroupHosting groups;
-    private final StatusBoard board;
+    private final StreamLists lists;
     private final Standing standing;
-    private final Peers peers;
     private final Nodes nodes;
     private final StreamGroups placing;
 
@@ -72,19 +63,17 @@ final class StreamApi {
         this.host = host;
         this.machine = machine;
         this.groups = groups;
-        this.board = board;
+        this.lists = new StreamLists(host, machine, board, peers);
         this.standing = standing;
-        this.peers = peers;
         this.nodes = nodes;
         this.placing = placing;
-        peers.on("infos", (peer, question) -> infos(question));
     }
 
     boolean handle(ApiCall call, String[] tokens) throws InvalidJsonException {
         String area = tokens[2];
         String verb = tokens.length > 3 ? tokens[3] : "";
         return switch (area) {
-            case "INFO" -> led(call, "account_info_response", () -> info(call));
+            case "INFO" -> led(call, "account_info_response", () -> lists.info(call));
             case "STREAM" -> stream(call, tokens, verb);
             case "CONSUMER" -> named(call, JsApi.responseType(tokens), token(tokens, deeper(verb) ? 5 : 4));
             // The system account's: to others it is as if there were no such requests.
@@ -105,10 +94,10 @@ final class StreamApi {
         String name = token(tokens, 4);
         return switch (verb) {
             case "CREATE" -> led(call, "stream_create_response", () -> create(call, name));
-            case "UPDATE" -> led(call, "stream_update_response", () -> update(call, name));
+            case "UPDATE" -> led(call, UPDATE_TYPE, () -> update(call, name));
             case "DELETE" -> led(call, "stream_delete_response", () -> delete(call, name));
-            case "NAMES" -> led(call, "stream_names_response", () -> names(call));
-            case "LIST" -> led(call, "stream_list_response", () -> list(call));
+            case "NAMES" -> led(call, "stream_names_response", () -> lists.names(call));
+            case "LIST" -> led(call, "stream_list_response", () -> lists.list(call));
             // The metadata's leader brings it in, by what a node alone does.
             case "RESTORE" -> !machine.leading() && led(call, "stream_restore_response", () -> {});
             case "CANCEL_MOVE" -> led(call, CANCEL_TYPE, () -> cancelMove(call, name));
@@ -269,15 +258,15 @@ final class StreamApi {
     }
 
     private void propose(ApiCall call, String type, List<MetaRecord> records, Runnable accepted) {
+        propose(call, records, accepted, () -> Responder.error(call, type, JsError.CLUSTER_NOT_AVAIL.of()));
+    }
+
+    private void propose(ApiCall call, List<MetaRecord> records, Runnable accepted, Runnable overtaken) {
         String account = call.account().name();
         machine.propose(records, new MetaMachine.Outcome() {
             @Override
             public void applied(boolean fits) {
-                if (fits) {
-                    accepted.run();
-                } else {
-                    Responder.error(call, type, JsError.CLUSTER_NOT_AVAIL.of());
-                }
+                (fits ? accepted : overtaken).run();
                 host.soon();
                 done(account);
             }
@@ -312,8 +301,12 @@ final class StreamApi {
             List<MetaRecord> records = new ArrayList<>();
             String group;
             if (existing != null) {
-                if (!existing.config().equals(config)) {
+                if (!machine.state().desired(existing).equals(config)) {
                     throw JsError.STREAM_NAME_EXIST.raise();
+                }
+                if (!existing.target().isEmpty()) {
+                    showUnchanged(call, "stream_create_response", name);
+                    return;
                 }
                 group = existing.group();
             } else {
@@ -339,7 +332,7 @@ final class StreamApi {
 
     /** Where a stream of this configuration comes to live out of a backup. */
     RestoreTarget restore(ApiCall call, StreamConfig asked) {
-        return new RestoredInCluster(host, machine, placing, this, call.account(), asked);
+        return new RestoredInCluster(host, machine, placing, this, lists, call.account(), asked);
     }
 
     /** Refuses a configuration whose subjects are another stream's. */
@@ -364,33 +357,38 @@ final class StreamApi {
         ClusterBodies.StreamRequest asked =
                 ClusterBodies.stream(call, name, host.options().strict());
         existing(account.name(), name);
-        change(call, "stream_update_response", () -> {
+        update(call, name, asked);
+    }
+
+    private void update(ApiCall call, String name, ClusterBodies.StreamRequest asked) {
+        AccountRuntime account = call.account();
+        change(call, UPDATE_TYPE, () -> {
             StreamAssignment existing = existing(account.name(), name);
+            StreamConfig before = machine.state().desired(existing);
             StreamConfig config =
-                    rules(account, asked.config(), asked.pedantic()).checkUpdate(existing.config(), asked.config());
+                    rules(account, asked.config(), asked.pedantic()).checkUpdate(before, asked.config());
             overlap(account.name(), config);
-            new Usages(machine.state()).check(account, config, existing.config());
-            if (!existing.target().isEmpty()) {
-                throw JsError.STREAM_MOVE_IN_PROGRESS.raise();
-            }
-            if (!placing.mayStay(existing.group(), config)) {
-                boolean scales = config.numReplicas() != existing.config().numReplicas();
-                if (scales
-                        && !Objects.equals(config.placement(), existing.config().placement())) {
-                    throw JsError.STREAM_MOVE_AND_SCALE.raise();
-                }
-                move(call, "stream_update_response", existing, config, placing.find(config));
+            new Usages(machine.state()).check(account, config, before);
+            if (!existing.target().isEmpty() && config.equals(before)) {
+                showUnchanged(call, UPDATE_TYPE, name);
                 return;
             }
-            MetaRecord record = new MetaRecord.StreamSet(
-                    account.name(),
-                    name,
-                    existing.generation(),
-                    JetStreamJson.write(config),
-                    existing.group(),
-                    request(call, false));
-            propose(call, "stream_update_response", List.of(record), () -> {});
+            List<MetaRecord> records =
+                    changing(existing, config, placing.target(existing, config), request(call, false));
+            // The leader of the stream answers. When a move has begun or ended meanwhile, it is worked out anew.
+            propose(call, records, () -> {}, () -> update(call, name, asked));
         });
+    }
+
+    /** Ends a change that changes nothing of a stream that is on its way: a new version would begin its copy anew. */
+    private void showUnchanged(ApiCall call, String type, String name) {
+        lists.gather(call.account().name(), List.of(name), found -> {
+            if (found.get(name) instanceof ObjectNode info) {
+                Responder.ok(call, type, info);
+                host.soon();
+            }
+        });
+        done(call.account().name());
     }
 
     private void delete(ApiCall call, String name) {
@@ -409,37 +407,22 @@ final class StreamApi {
         });
     }
 
-    /** Sends a stream to another group; the answer shows it as it will be. */
-    private void move(
-            ApiCall call, String type, StreamAssignment stream, StreamConfig config, StreamGroups.Found found) {
-        propose(call, type, moving(stream, config, found), () -> {
-            if (type.equals("stream_update_response")) {
-                show(call, type, stream.stream(), config);
-            } else {
-                Responder.success(call, type);
-            }
-        });
-    }
-
+    /** The records that send a stream to another group, or let it stay after all. */
     static List<MetaRecord> moving(StreamAssignment stream, StreamConfig config, StreamGroups.Found found) {
-        List<MetaRecord> records = new ArrayList<>();
-        if (found.made() != null) {
-            records.add(found.made());
-        }
-        records.add(new MetaRecord.StreamMoving(
-                stream.account(), stream.stream(), stream.generation(), found.group(), JetStreamJson.write(config)));
-        return records;
+        return changing(stream, config, found, null);
     }
 
-    /** Answers with a stream that is led anywhere. */
-    private void show(ApiCall call, String type, String name, StreamConfig config) {
-        gather(call.account().name(), List.of(name), found -> {
-            if (found.get(name) instanceof ObjectNode info) {
-                info.set("config", JetStreamJson.tree(config));
-                Responder.ok(call, type, info);
-                host.soon();
-            }
-        });
+    private static List<MetaRecord> changing(
+            StreamAssignment stream, StreamConfig config, StreamGroups.Found found, StreamAssignment.Request request) {
+        MetaRecord change = new MetaRecord.StreamChanged(
+                stream.account(),
+                stream.stream(),
+                stream.generation(),
+                found.group(),
+                JetStreamJson.write(config),
+                stream.version(),
+                request);
+        return found.made() == null ? List.of(change) : List.of(found.made(), change);
     }
 
     private void removePeer(ApiCall call, String type, String name) throws InvalidJsonException {
@@ -460,7 +443,7 @@ final class StreamApi {
             } catch (JsException e) {
                 throw JsError.PEER_REMAP.raise();
             }
-            move(call, type, now, now.config(), found);
+            propose(call, type, moving(now, now.config(), found), () -> Responder.success(call, type));
         });
     }
 
@@ -470,130 +453,11 @@ final class StreamApi {
             if (stream.target().isEmpty()) {
                 throw JsError.STREAM_RECONFIGURE_NOT_IN_PROGRESS.raise();
             }
-            move(call, CANCEL_TYPE, stream, stream.config(), new StreamGroups.Found("", null));
+            propose(
+                    call,
+                    moving(stream, stream.config(), StreamGroups.Found.STAYS),
+                    () -> Responder.success(call, CANCEL_TYPE),
+                    () -> cancelMove(call, name));
         });
-    }
-
-    // --- looking --------------------------------------------------------------------------------------------------
-
-    private void info(ApiCall call) {
-        AccountRuntime account = call.account();
-        Map<Integer, NodeStatus.Usage> used = new TreeMap<>();
-        add(used, board.own(), account.name());
-        peers.askAll(
-                Peers.question("status?"),
-                Duration.ofMillis(500),
-                (peer, answer) -> {
-                    board.take(peer, (ObjectNode) answer);
-                    add(used, board.of(peer), account.name());
-                },
-                () -> {
-                    if (account.limits() != null) {
-                        Responder.ok(call, "account_info_response", new Usages(machine.state()).show(account, used));
-                        host.soon();
-                    }
-                });
-    }
-
-    private static void add(Map<Integer, NodeStatus.Usage> sum, NodeStatus status, String account) {
-        status.usage()
-                .getOrDefault(account, Map.of())
-                .forEach((replicas, usage) -> sum.merge(replicas, usage, NodeStatus.Usage::plus));
-    }
-
-    private List<StreamAssignment> matching(ApiCall call, String subject) {
-        List<StreamAssignment> all =
-                new ArrayList<>(machine.state().streams(call.account().name()));
-        if (subject != null && !subject.isEmpty()) {
-            String wire = Subjects.fromUtf8(subject);
-            all.removeIf(s ->
-                    s.config().subjects().stream().noneMatch(own -> Subjects.overlap(Subjects.fromUtf8(own), wire)));
-        }
-        return all;
-    }
-
-    private static ObjectNode page(int total, int offset, int limit) {
-        return JetStreamJson.object().put("total", total).put("offset", offset).put("limit", limit);
-    }
-
-    private void names(ApiCall call) throws InvalidJsonException {
-        ClusterBodies.Paged asked = ClusterBodies.optional(
-                call, ClusterBodies.Paged.class, host.options().strict());
-        List<StreamAssignment> all = matching(call, asked.subject());
-        int from = Math.clamp(asked.offset(), 0, all.size());
-        ObjectNode fields = page(all.size(), from, Views.NAMES_PAGE);
-        if (from > 0 && from == all.size()) {
-            fields.putNull("streams");
-        } else {
-            ArrayNode names = fields.putArray("streams");
-            all.subList(from, Math.min(all.size(), from + Views.NAMES_PAGE)).forEach(s -> names.add(s.stream()));
-        }
-        Responder.ok(call, "stream_names_response", fields);
-    }
-
-    private void list(ApiCall call) throws InvalidJsonException {
-        ClusterBodies.Paged asked = ClusterBodies.optional(
-                call, ClusterBodies.Paged.class, host.options().strict());
-        List<StreamAssignment> all = matching(call, asked.subject());
-        int from = Math.clamp(asked.offset(), 0, all.size());
-        List<String> wanted = all.subList(from, Math.min(all.size(), from + Views.LIST_PAGE)).stream()
-                .map(StreamAssignment::stream)
-                .toList();
-        gather(call.account().name(), wanted, found -> {
-            ObjectNode fields = page(all.size(), from, Views.LIST_PAGE);
-            ArrayNode list = fields.putArray("streams");
-            List<String> missing = new ArrayList<>();
-            for (String name : wanted) {
-                JsonNode one = found.get(name);
-                if (one == null) {
-                    missing.add(name);
-                } else {
-                    list.add(one);
-                }
-            }
-            if (!missing.isEmpty()) {
-                missing.forEach(fields.putArray("missing")::add);
-            }
-            Responder.ok(call, "stream_list_response", fields);
-            host.soon();
-        });
-    }
-
-    /** Asks whoever leads them for streams. */
-    void gather(String account, List<String> wanted, Consumer<Map<String, JsonNode>> answer) {
-        Map<String, JsonNode> found = new TreeMap<>();
-        collect(account, wanted, found);
-        if (found.size() == wanted.size()) {
-            answer.accept(found);
-            return;
-        }
-        ObjectNode question = Peers.question("infos").put("account", account);
-        ArrayNode names = question.putArray("streams");
-        wanted.stream().filter(n -> !found.containsKey(n)).forEach(names::add);
-        peers.askAll(
-                question,
-                GATHER,
-                (peer, infos) -> infos.properties().forEach(e -> found.put(e.getKey(), e.getValue())),
-                () -> answer.accept(found));
-    }
-
-    private void collect(String account, List<String> names, Map<String, JsonNode> found) {
-        AccountRuntime runtime = host.account(account);
-        for (String name : names) {
-            StreamRuntime stream = runtime.stream(name);
-            if (stream != null) {
-                found.put(name, JetStreamJson.tree(Views.stream(stream, false, true, null, null)));
-            }
-        }
-    }
-
-    private ObjectNode infos(ObjectNode question) {
-        List<String> names = new ArrayList<>();
-        question.path("streams").forEach(n -> names.add(n.asText()));
-        Map<String, JsonNode> found = new TreeMap<>();
-        collect(question.path("account").asText(), names, found);
-        ObjectNode answer = JetStreamJson.object();
-        found.forEach(answer::set);
-        return answer;
     }
 }

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.cluster;
 
 import io.penstock.jetstream.runtime.Host;
+import io.penstock.jetstream.runtime.StreamAssignment;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StorageType;
@@ -8,6 +9,7 @@ import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
@@ -22,7 +24,9 @@ final class StreamGroups {
     private final Random random;
 
     /** Where a stream goes; {@code made} is a group that must be set first, or null. */
-    record Found(String group, MetaRecord.GroupSet made) {}
+    record Found(String group, MetaRecord.GroupSet made) {
+        static final Found STAYS = new Found("", null);
+    }
 
     StreamGroups(MetaMachine machine, Nodes nodes, Random random) {
         this.machine = machine;
@@ -85,6 +89,37 @@ final class StreamGroups {
         return group.replicas() == replicas
                 && group.target().size() == replicas
                 && eligible.containsAll(group.target());
+    }
+
+    /**
+     * Where a stream goes under a new configuration. As in nats-server, one that is being scaled may be scaled again, and
+     * a move goes with no other move or scaling.
+     *
+     * @throws JsException 10123, 10124 or 10226 for what does not go together; 10005 when no nodes will do
+     */
+    Found target(StreamAssignment stream, StreamConfig config) {
+        StreamConfig before = machine.state().desired(stream);
+        boolean scales = config.numReplicas() != before.numReplicas();
+        boolean moves = !Objects.equals(config.placement(), before.placement());
+        if (!stream.target().isEmpty()) {
+            if (!scales && !moves) {
+                return new Found(stream.target(), null);
+            }
+            if (before.numReplicas() == stream.config().numReplicas()) {
+                throw JsError.STREAM_MOVE_IN_PROGRESS.raise();
+            }
+            if (moves) {
+                throw JsError.STREAM_RECONFIGURE_IN_PROGRESS.raise();
+            }
+        }
+        if (mayStay(stream.group(), config)) {
+            return Found.STAYS;
+        }
+        if (scales && moves) {
+            throw JsError.STREAM_MOVE_AND_SCALE.raise();
+        }
+        Found found = find(config);
+        return found.group().equals(stream.group()) ? Found.STAYS : found;
     }
 
     /** Whether a stream may stay in its group under another configuration. */

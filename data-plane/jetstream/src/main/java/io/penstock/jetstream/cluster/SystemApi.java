@@ -284,8 +284,7 @@ final class SystemApi {
         if (stream.target().isEmpty()) {
             throw JsError.STREAM_RECONFIGURE_NOT_IN_PROGRESS.raise();
         }
-        StreamGroups.Found stay = new StreamGroups.Found("", null);
-        propose(call, type, StreamApi.moving(stream, stream.config(), stay), "success", () -> {});
+        propose(call, type, StreamApi.moving(stream, stream.config(), StreamGroups.Found.STAYS), "success", () -> {});
     }
 
     // --- answers --------------------------------------------------------------------------------------------------

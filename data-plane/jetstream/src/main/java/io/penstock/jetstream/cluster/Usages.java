@@ -42,13 +42,15 @@ final class Usages {
         Sum sum = new Sum();
         state.each(account, stream -> {
             StreamConfig config = stream.config();
-            if ((replicas > 0 && config.numReplicas() != replicas)
+            // One that is being scaled needs room for either end: the move may be cancelled.
+            int desired = state.desired(stream).numReplicas();
+            if ((replicas > 0 && config.numReplicas() != replicas && desired != replicas)
                     || stream.stream().equals(without)) {
                 return;
             }
             sum.streams++;
             // Limits of a tier are for one replica, others count each.
-            long bytes = Math.max(0, config.maxBytes()) * (replicas > 0 ? 1 : config.numReplicas());
+            long bytes = Math.max(0, config.maxBytes()) * (replicas > 0 ? 1 : Math.max(config.numReplicas(), desired));
             if (config.storage() == StorageType.MEMORY) {
                 sum.memory += bytes;
             } else {

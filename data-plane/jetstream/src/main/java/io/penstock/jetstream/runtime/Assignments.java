@@ -1,5 +1,8 @@
 package io.penstock.jetstream.runtime;
 
+import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.protocol.jetstream.DesiredCluster;
+import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
@@ -25,6 +28,18 @@ public interface Assignments {
      *     when nobody could be asked
      */
     void catchUp(Consumer<Boolean> done);
+
+    /**
+     * What was asked for of a stream that does not have it yet.
+     *
+     * @param cluster where it is on its way to; null once it has arrived
+     */
+    record Desired(StreamConfig config, DesiredCluster cluster) {}
+
+    /** Null when the stream is as the metadata wants it. */
+    default Desired desired(StreamMachine stream) {
+        return null;
+    }
 
     /** The nodes that have a replica of a group. */
     default List<String> replicas(String group) {

@@ -200,7 +200,9 @@ final class Reconciler {
         if (!here && runtime != null) {
             runtime.arrived();
         }
-        if (stream.phase() == Phase.FENCED && assignment.target().isEmpty()) {
+        if (stream.fencedBefore(assignment.version())) {
+            // That move was called off or begins anew: the stream serves while it is copied.
+
             byte[] body = new ByteWriter(10).varint(assignment.version()).toBytes();
             engine.propose(RecordType.UNFENCE, stream.id(), body, Waiter.NOBODY);
         }
@@ -296,7 +298,8 @@ final class Reconciler {
     }
 
     private void answer(StreamAssignment assignment, Object result) {
-        if (assignment.request() == null) {
+        // Of a stream on its way, the group that still has it answers.
+        if (assignment.request() == null || !assignment.group().equals(engine.assignedGroup())) {
             return;
         }
         engine.host().unanswered().answered(assignment);

@@ -11,8 +11,8 @@ import io.penstock.protocol.jetstream.StreamConfig;
  * @param generation index of the metadata's entry that made the stream: tells streams of one name apart
  * @param version index of the metadata's entry that last changed the configuration
  * @param request whom the group's leader answers once this version is applied; null for nobody
- * @param target the placement group it is on its way to, empty when it stays. While it is on its way configuration and
- *     group are those of before; the metadata changes both, in one entry, once it hears {@link Assignments#moved}
+ * @param target the placement group it is on its way to, empty when it stays. While it is on its way replicas, placement
+ *     and group are those of before; the metadata changes them, in one entry, once it hears {@link Assignments#moved}
  */
 public record StreamAssignment(
         String account,

@@ -420,9 +420,14 @@ public final class StreamMachine implements Checkpointed {
         }
     }
 
+    /** Whether it rests for a move that an older version of the metadata asked for. */
+    public boolean fencedBefore(long newer) {
+        return phase == Phase.FENCED && newer > fencedBy;
+    }
+
     /** Goes on, if this version of the metadata is newer than the one that fenced the stream. */
     void unfence(long by) {
-        if (phase == Phase.FENCED && by > fencedBy) {
+        if (fencedBefore(by)) {
             phase(Phase.SERVING);
         }
     }

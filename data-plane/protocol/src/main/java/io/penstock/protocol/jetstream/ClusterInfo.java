@@ -12,6 +12,7 @@ import java.util.List;
  * @param systemAccount whether replication goes by the system account rather than by the owner's
  * @param trafficAccount the account it goes by; empty without replicas
  * @param replicas the others, by name
+ * @param desired where the stream is on its way to; null when it stays
  */
 public record ClusterInfo(
         @JsonProperty("name") @JsonInclude(JsonInclude.Include.NON_EMPTY)
@@ -33,7 +34,10 @@ public record ClusterInfo(
         String trafficAccount,
 
         @JsonProperty("replicas") @JsonInclude(JsonInclude.Include.NON_EMPTY)
-        List<PeerInfo> replicas) {
+        List<PeerInfo> replicas,
+
+        @JsonProperty("desired") @JsonInclude(JsonInclude.Include.NON_NULL)
+        DesiredCluster desired) {
     /** Absent values become their defaults. */
     public ClusterInfo {
         name = name == null ? "" : name;
@@ -45,7 +49,12 @@ public record ClusterInfo(
 
     /** Nothing is replicated: {@code leader} has it, in {@code cluster} when that is not empty. */
     public static ClusterInfo of(String cluster, String leader) {
-        return new ClusterInfo(cluster, "", leader, null, false, "", List.of());
+        return new ClusterInfo(cluster, "", leader, null, false, "", List.of(), null);
+    }
+
+    /** The same, of a stream that is on its way. */
+    public ClusterInfo movingTo(DesiredCluster target) {
+        return new ClusterInfo(name, raftGroup, leader, leaderSince, systemAccount, trafficAccount, replicas, target);
     }
 
     /** A node alone. */

@@ -108,6 +108,14 @@ public record StreamConfig(
         return new Builder();
     }
 
+    /** This configuration with the number of replicas and the placement of another. */
+    public StreamConfig placedAs(StreamConfig other) {
+        return toBuilder()
+                .numReplicas(other.numReplicas())
+                .placement(other.placement())
+                .build();
+    }
+
     /** A builder that starts from this configuration. */
     public Builder toBuilder() {
         Builder b = new Builder();

@@ -1,0 +1,161 @@
+package io.penstock.jetstream.cluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.jetstream.api.ClusterBodies;
+import io.penstock.jetstream.api.Responder;
+import io.penstock.jetstream.api.Views;
+import io.penstock.jetstream.runtime.AccountRuntime;
+import io.penstock.jetstream.runtime.ApiCall;
+import io.penstock.jetstream.runtime.Host;
+import io.penstock.jetstream.runtime.StreamAssignment;
+import io.penstock.jetstream.runtime.StreamRuntime;
+import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.InvalidJsonException;
+import io.penstock.protocol.jetstream.JetStreamJson;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** What the metadata's leader gathers from all nodes for an account: its usage and its streams. Owned by the loop. */
+final class StreamLists {
+    private static final Duration GATHER = Duration.ofSeconds(2);
+
+    private final Host host;
+    private final MetaMachine machine;
+    private final StatusBoard board;
+    private final Peers peers;
+
+    StreamLists(Host host, MetaMachine machine, StatusBoard board, Peers peers) {
+        this.host = host;
+        this.machine = machine;
+        this.board = board;
+        this.peers = peers;
+        peers.on("infos", (peer, question) -> infos(question));
+    }
+
+    void info(ApiCall call) {
+        AccountRuntime account = call.account();
+        Map<Integer, NodeStatus.Usage> used = new TreeMap<>();
+        add(used, board.own(), account.name());
+        peers.askAll(
+                Peers.question("status?"),
+                Duration.ofMillis(500),
+                (peer, answer) -> {
+                    board.take(peer, (ObjectNode) answer);
+                    add(used, board.of(peer), account.name());
+                },
+                () -> {
+                    if (account.limits() != null) {
+                        Responder.ok(call, "account_info_response", new Usages(machine.state()).show(account, used));
+                        host.soon();
+                    }
+                });
+    }
+
+    private static void add(Map<Integer, NodeStatus.Usage> sum, NodeStatus status, String account) {
+        status.usage()
+                .getOrDefault(account, Map.of())
+                .forEach((replicas, usage) -> sum.merge(replicas, usage, NodeStatus.Usage::plus));
+    }
+
+    private List<StreamAssignment> matching(ApiCall call, String subject) {
+        List<StreamAssignment> all =
+                new ArrayList<>(machine.state().streams(call.account().name()));
+        if (subject != null && !subject.isEmpty()) {
+            String wire = Subjects.fromUtf8(subject);
+            all.removeIf(s ->
+                    s.config().subjects().stream().noneMatch(own -> Subjects.overlap(Subjects.fromUtf8(own), wire)));
+        }
+        return all;
+    }
+
+    private static ObjectNode page(int total, int offset, int limit) {
+        return JetStreamJson.object().put("total", total).put("offset", offset).put("limit", limit);
+    }
+
+    void names(ApiCall call) throws InvalidJsonException {
+        ClusterBodies.Paged asked = ClusterBodies.optional(
+                call, ClusterBodies.Paged.class, host.options().strict());
+        List<StreamAssignment> all = matching(call, asked.subject());
+        int from = Math.clamp(asked.offset(), 0, all.size());
+        ObjectNode fields = page(all.size(), from, Views.NAMES_PAGE);
+        if (from > 0 && from == all.size()) {
+            fields.putNull("streams");
+        } else {
+            ArrayNode names = fields.putArray("streams");
+            all.subList(from, Math.min(all.size(), from + Views.NAMES_PAGE)).forEach(s -> names.add(s.stream()));
+        }
+        Responder.ok(call, "stream_names_response", fields);
+    }
+
+    void list(ApiCall call) throws InvalidJsonException {
+        ClusterBodies.Paged asked = ClusterBodies.optional(
+                call, ClusterBodies.Paged.class, host.options().strict());
+        List<StreamAssignment> all = matching(call, asked.subject());
+        int from = Math.clamp(asked.offset(), 0, all.size());
+        List<String> wanted = all.subList(from, Math.min(all.size(), from + Views.LIST_PAGE)).stream()
+                .map(StreamAssignment::stream)
+                .toList();
+        gather(call.account().name(), wanted, found -> {
+            ObjectNode fields = page(all.size(), from, Views.LIST_PAGE);
+            ArrayNode list = fields.putArray("streams");
+            List<String> missing = new ArrayList<>();
+            for (String name : wanted) {
+                JsonNode one = found.get(name);
+                if (one == null) {
+                    missing.add(name);
+                } else {
+                    list.add(one);
+                }
+            }
+            if (!missing.isEmpty()) {
+                missing.forEach(fields.putArray("missing")::add);
+            }
+            Responder.ok(call, "stream_list_response", fields);
+            host.soon();
+        });
+    }
+
+    /** Asks whoever leads them for streams. */
+    void gather(String account, List<String> wanted, Consumer<Map<String, JsonNode>> answer) {
+        Map<String, JsonNode> found = new TreeMap<>();
+        collect(account, wanted, found);
+        if (found.size() == wanted.size()) {
+            answer.accept(found);
+            return;
+        }
+        ObjectNode question = Peers.question("infos").put("account", account);
+        ArrayNode names = question.putArray("streams");
+        wanted.stream().filter(n -> !found.containsKey(n)).forEach(names::add);
+        peers.askAll(
+                question,
+                GATHER,
+                (peer, infos) -> infos.properties().forEach(e -> found.put(e.getKey(), e.getValue())),
+                () -> answer.accept(found));
+    }
+
+    private void collect(String account, List<String> names, Map<String, JsonNode> found) {
+        AccountRuntime runtime = host.account(account);
+        for (String name : names) {
+            StreamRuntime stream = runtime.stream(name);
+            if (stream != null) {
+                found.put(name, JetStreamJson.tree(Views.stream(stream, false, true, null, null)));
+            }
+        }
+    }
+
+    private ObjectNode infos(ObjectNode question) {
+        List<String> names = new ArrayList<>();
+        question.path("streams").forEach(n -> names.add(n.asText()));
+        Map<String, JsonNode> found = new TreeMap<>();
+        collect(question.path("account").asText(), names, found);
+        ObjectNode answer = JetStreamJson.object();
+        found.forEach(answer::set);
+        return answer;
+    }
+}
