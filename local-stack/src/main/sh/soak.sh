@@ -25,6 +25,8 @@ run_soak() {
     shift
   done
   build_server
+  say "A line a minute; what the nodes log is in data-plane/consensus/target/soak.log."
   mvn_run -q -Dquick -pl data-plane/consensus test -Dtest=RaftNodeChaosTest -Dtest.excluded.tags= \
+    -Dorg.slf4j.simpleLogger.logFile=target/soak.log \
     -Dpenstock.chaos.seconds=$((minutes * 60)) ${seed:+"-Dpenstock.chaos.seed=$seed"} -Dmaven.test.redirectTestOutputToFile=false
 }

@@ -20,6 +20,10 @@ public enum Fault {
     F9,
     /** Damaged files in the store of one node while it is down. */
     F10,
+    /** The disk of one node, or of all, full for 5 to 20 s. */
+    F11,
+    /** The file system of a node, half of the time the leader, frozen for 0.2 to 3 s: its forces stall. */
+    F12,
     /** Wall clocks set wrong by up to an hour, on one node or on all. */
     F13,
     /** Leaders asked to step down, replicas taken out, streams scaled down and up. */
@@ -41,6 +45,8 @@ public enum Fault {
             case F8 -> new PowerLoss(false);
             case F9 -> new PowerLoss(true);
             case F10 -> new Damage();
+            case F11 -> new FullDisk();
+            case F12 -> new StalledDisk();
             case F13 -> new WrongClock();
             case F14 -> new Membership();
         };
