@@ -2681,6 +2681,8 @@ export interface components {
             leader: string | null;
             raft_group: string | null;
             replicas: components["schemas"]["PeerInfo"][];
+            /** @description Only while the stream is copied to other replicas: how many serve it until then. `leader` and `replicas` are those; `num_replicas` is what it will have. */
+            scaling_from?: number;
         };
         /** @description Fields of a newer broker that this document does not know are passed on under their own names. */
         Stream: {
@@ -3952,6 +3954,12 @@ export interface components {
              * @enum {string}
              */
             state: "offered" | "accepted" | "declined" | "revoked";
+            /**
+             * Format: duration-go
+             * @description Life of the activation from its creation, in whole seconds; null without end.
+             * @example 72h
+             */
+            expires_in?: string | null;
             /**
              * Format: date-time
              * @description End of the activation; null without end.

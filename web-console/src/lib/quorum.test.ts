@@ -51,3 +51,9 @@ it('calls one replica R1, whatever the broker tells of it', () => {
   expect(quorum(1, null).word).toBe('R1');
   expect(quorum(1, cluster('a1')).word).toBe('R1');
 });
+
+it('counts the replicas that serve while a stream is scaled', () => {
+  const found = quorum(3, { ...cluster('a1'), scaling_from: 1 });
+  expect(found).toMatchObject({ state: 'solo', word: 'R1' });
+  expect(found.means).toContain('being copied to 3 replicas');
+});

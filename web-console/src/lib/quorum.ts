@@ -28,6 +28,12 @@ export interface Quorum {
 
 /** What a stream's replicas say about how many more losses it survives. */
 export function quorum(replicas: number, cluster: ClusterInfo | null | undefined): Quorum {
+  if (!cluster?.scaling_from) return ofServing(replicas, cluster);
+  const serving = ofServing(cluster.scaling_from, cluster);
+  return { ...serving, means: `${serving.means} It is being copied to ${replicas === 1 ? 'one replica' : `${replicas} replicas`}.` };
+}
+
+function ofServing(replicas: number, cluster: ClusterInfo | null | undefined): Quorum {
   const known: ReplicaView[] = [];
   if (cluster?.leader) known.push({ name: cluster.leader, state: 'leader', lag: '0', heard: null });
   for (const peer of cluster?.replicas ?? []) {

@@ -84,7 +84,7 @@ export const EXPORT: readonly Attribute[] = [
   flag('advertise'),
 ];
 
-export const SHARE: readonly Attribute[] = [reference('export', 'export_id'), reference('target_account', 'target_account_id', false), text('target_public_key')];
+export const SHARE: readonly Attribute[] = [reference('export', 'export_id'), reference('target_account', 'target_account_id', false), text('target_public_key'), duration('expires_in')];
 
 export const IMPORT: readonly Attribute[] = [
   needed('name'),

@@ -90,6 +90,7 @@ describe('credentials and tokens', () => {
 describe('sharing', () => {
   it('names the other side once', () => {
     expect(render('share', { id: 'shr_1', export_id: 'exp_1', target_account_id: 'acct_2', target_public_key: 'AB' }).resource).not.toContain('target_public_key');
+    expect(render('share', { id: 'shr_1', export_id: 'exp_1', target_account_id: 'acct_2', expires_in: '5h' }).resource).toMatch(/expires_in += "5h"/);
     const taken = render('import', { id: 'imp_1', name: 'i', account_id: 'acct_2', type: 'stream', subject: 'a.>', share_id: 'shr_1', remote_account_id: 'acct_1', remote_public_key: 'AB' }).resource;
     expect(taken).toContain('share');
     expect(taken).not.toContain('remote_');

@@ -153,6 +153,9 @@ public final class Views {
         for (String field : new String[] {"name", "leader", "raft_group"}) {
             out.set(field, cluster.hasNonNull(field) ? cluster.get(field) : NODES.nullNode());
         }
+        if (cluster.at("/desired/origin").has("replicas")) {
+            out.set("scaling_from", cluster.at("/desired/origin/replicas"));
+        }
         ArrayNode replicas = out.putArray("replicas");
         for (JsonNode peer : cluster.path("replicas")) {
             ObjectNode shown = replicas.addObject();

@@ -69,10 +69,10 @@ public final class Topology {
                     .objectNode()
                     .put("leader", answering.getFirst().name());
         }
-        return new Placed(
-                info.at("/config/name").asText(),
-                Math.max(1, info.at("/config/num_replicas").asInt(1)),
-                cluster.isObject() ? cluster : null);
+        // While it is scaled, it lives on the replicas it had.
+        int replicas = cluster.at("/desired/origin/replicas")
+                .asInt(info.at("/config/num_replicas").asInt(1));
+        return new Placed(info.at("/config/name").asText(), Math.max(1, replicas), cluster.isObject() ? cluster : null);
     }
 
     private static String clusterName(List<Placed> placed) {

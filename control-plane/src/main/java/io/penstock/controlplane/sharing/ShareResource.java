@@ -83,6 +83,7 @@ public class ShareResource {
             String targetAccountId,
             String targetPublicKey,
             String state,
+            String expiresIn,
             Instant expiresAt,
             Instant decidedAt,
             Instant createdAt,

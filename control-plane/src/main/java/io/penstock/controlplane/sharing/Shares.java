@@ -76,15 +76,15 @@ public class Shares {
         row.targetPublicKey = key;
         row.targetAccountId = target == null ? null : target.id;
         row.state = accepted ? "accepted" : "offered";
-        row.decidedAt = accepted ? clock.instant() : null;
+        row.createdAt = clock.instant();
+        row.decidedAt = accepted ? row.createdAt : null;
         row.importerOrgId = accepted ? scope.orgId() : null;
         row.importerAccountId = accepted ? target.id : null;
-        row.expiresAt = expiry(form.expiresIn());
+        row.expiresAt = expiry(row.createdAt, form.expiresIn());
         row.exporterPublicKey = known(exporter);
         row.subject = export.subject;
         row.type = export.type;
         Exports.describe(row, export);
-        row.createdAt = clock.instant();
         row.updatedAt = row.createdAt;
         AccountService.ActivationCommand activation = new AccountService.ActivationCommand(
                 key, export.subject, export.type, shares.lastRevoked(exportId, key) + 1, row.expiresAt);
@@ -172,14 +172,21 @@ public class Shares {
         return account.publicKey;
     }
 
-    private Instant expiry(String text) {
+    private static String life(ShareEntity row) {
+        return row.expiresAt == null
+                ? null
+                : Durations.format(Duration.between(row.createdAt.truncatedTo(ChronoUnit.SECONDS), row.expiresAt)
+                        .toNanos());
+    }
+
+    private static Instant expiry(Instant created, String text) {
         if (text == null) {
             return null;
         }
         try {
             Duration life = Durations.parse(text);
             if (life.compareTo(SHORTEST) >= 0) {
-                return clock.instant().plus(life).truncatedTo(ChronoUnit.SECONDS);
+                return created.plus(life).truncatedTo(ChronoUnit.SECONDS);
             }
         } catch (IllegalArgumentException malformed) {
             throw invalid("expires_in", "duration", malformed.getMessage());
@@ -199,6 +206,7 @@ public class Shares {
                 row.targetAccountId,
                 row.targetPublicKey,
                 row.state,
+                life(row),
                 row.expiresAt,
                 row.decidedAt,
                 row.createdAt,

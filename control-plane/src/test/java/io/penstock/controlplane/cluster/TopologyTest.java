@@ -109,4 +109,12 @@ class TopologyTest {
         JsonNode alone = stream("A", 3, led("g", "n1", peer("n2", false, true), peer("n3", false, true)));
         assertThat(Topology.margin(3, alone.path("cluster"))).isEqualTo(-1);
     }
+
+    @Test
+    void showsAStreamThatIsScaledByTheReplicasItHas() {
+        String scaling = "{\"leader\":\"n2\",\"desired\":{\"origin\":{\"replicas\":1}}}";
+
+        assertThat(Topology.of(List.of(stream("A", 3, scaling)), THREE))
+                .isEqualTo(Topology.of(List.of(stream("A", 1, "{\"leader\":\"n2\"}")), THREE));
+    }
 }
