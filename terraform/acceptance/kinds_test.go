@@ -2,6 +2,7 @@ package acceptance
 
 import (
 	"fmt"
+	"os"
 	"testing"
 
 	"github.com/hashicorp/terraform-plugin-testing/helper/resource"
@@ -94,4 +95,22 @@ func must(t *testing.T, err error) {
 	if err != nil {
 		t.Fatal(fmt.Errorf("outside Terraform: %w", err))
 	}
+}
+
+// The API is given an address and answers with an id; an import has to know both.
+func TestAccRoleByEmailIsImportedWithAnEmptyPlan(t *testing.T) {
+	t.Parallel()
+	client, suffix := stack(t)
+	owner, err := client.Find(t.Context(), "/v1/orgs/"+os.Getenv("PENSTOCK_ORG")+"/members", "role", "owner")
+	must(t, err)
+	config := fmt.Sprintf(`resource "penstock_project" "p" { name = "roles-%s" }
+resource "penstock_role_assignment" "x" {
+  email   = %q
+  role    = "viewer"
+  project = penstock_project.p.id
+}`, suffix, api.Text(owner, "email"))
+	resource.Test(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+		{Config: config},
+		{ResourceName: "penstock_role_assignment.x", ImportState: true, ImportStateKind: resource.ImportBlockWithID},
+	}})
 }

@@ -214,6 +214,8 @@ resource "penstock_export" "e" {
   type = "stream"
 }
 resource "penstock_share" "x" {
+  auto_accept = true
+  expires_in = "72h"
   export = penstock_export.e.id
   target_account = penstock_account.b.id
 }`},

@@ -95,7 +95,7 @@ var RoleAssignment = &engine.Kind{
 		id("`ra_…`"),
 		organization(),
 		{Name: "principal", Field: "principal_id", Type: kind.String, Mode: kind.Follow, Change: kind.Replaced, Check: check.ID("usrp", "sa"), Doc: "Id of a member (`usrp_…`) or a service account (`sa_…`); or email"},
-		{Name: "email", Type: kind.String, Mode: kind.Optional, CreateOnly: true, Change: kind.Replaced, Doc: "E-mail of a member, instead of principal. An import gives the principal: with email in the configuration a new assignment is made"},
+		{Name: "email", Type: kind.String, Mode: kind.Follow, CreateOnly: true, Change: kind.Replaced, Doc: "E-mail of a member, instead of principal; null for a service account"},
 		{Name: "role", Type: kind.String, Mode: kind.Required, Change: kind.Replaced, OneOf: []string{"owner", "admin", "developer", "viewer", "billing"}, Doc: "The role"},
 		{Name: "project", Field: "project_id", Type: kind.String, Mode: kind.Optional, Change: kind.Replaced, Check: check.ID("proj"), Doc: "Id of the project; without it the role holds in the whole organisation"},
 		createdAt(),
@@ -104,6 +104,9 @@ var RoleAssignment = &engine.Kind{
 }
 
 func shapeAssignment(object api.Object) api.Object {
+	if at(object, "principal", "kind") == "user" {
+		object = with(object, "email", at(object, "principal", "name"))
+	}
 	return with(object, "principal_id", at(object, "principal", "id"))
 }
 

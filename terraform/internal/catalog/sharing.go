@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"github.com/penstock/terraform-provider-penstock/internal/api"
 	"github.com/penstock/terraform-provider-penstock/internal/check"
 	"github.com/penstock/terraform-provider-penstock/internal/engine"
 	"github.com/penstock/terraform-provider-penstock/internal/kind"
@@ -56,14 +57,15 @@ var Share = &engine.Kind{
 	Identity:     []string{"id"},
 	CreateSchema: "ShareCreate", ObjectSchema: "Share",
 	Example:  "such as acme/prod/orders/order-events/shr_01J…",
+	Shape:    shapeShare,
 	Validate: validateShare,
 	Attrs: append([]kind.Attr{
 		id("`shr_…`"),
 		{Name: "export", Field: "export_id", Type: kind.String, Mode: kind.Required, Change: kind.Replaced, Check: check.ID("exp"), Doc: "Id of the export"},
 		{Name: "target_account", Field: "target_account_id", Type: kind.String, Mode: kind.Follow, Change: kind.Replaced, Check: check.ID("acct"), Doc: "Id of an account of the same organisation; or target_public_key"},
 		{Name: "target_public_key", Type: kind.String, Mode: kind.Follow, Change: kind.Replaced, Check: check.AccountKey, Doc: "Public key (`A…`) of an account of any organisation"},
-		{Name: "auto_accept", Type: kind.Bool, Mode: kind.Optional, CreateOnly: true, Change: kind.Replaced, Doc: "Accept in the target's name; only within the organisation, where the default is true. Leave it out for a share that was imported: the API does not tell it, so it would make a new one"},
-		{Name: "expires_in", Type: kind.Duration, Mode: kind.Optional, CreateOnly: true, Change: kind.Replaced, Doc: "Life of the leave, from its creation; without it there is no end. Leave it out for a share that was imported: the API tells only `expires_at`, so it would make a new one"},
+		{Name: "auto_accept", Type: kind.Bool, Mode: kind.Follow, CreateOnly: true, Change: kind.Replaced, Doc: "Accept in the target's name; only within the organisation, where the default is true"},
+		{Name: "expires_in", Type: kind.Duration, Mode: kind.Optional, CreateOnly: true, Change: kind.Replaced, Doc: "Life of the leave, from its creation; without it there is no end"},
 		{Name: "account", Field: "account_id", Type: kind.String, Mode: kind.Computed, Doc: "Id of the exporting account"},
 		{Name: "state", Type: kind.String, Mode: kind.Computed, Volatile: true, Doc: "`offered`, `accepted`, `declined` or `revoked`"},
 		{Name: "expires_at", Type: kind.Time, Mode: kind.Computed, Doc: "End of the leave; null without end"},
@@ -106,6 +108,11 @@ var Import = &engine.Kind{
 		{Name: "expires_at", Type: kind.Time, Mode: kind.Computed, Volatile: true, Doc: "End of the leave"},
 		timeouts(),
 	}, synced()...), stamps()...),
+}
+
+// A share that was accepted in the target's name was decided the moment it was made.
+func shapeShare(object api.Object) api.Object {
+	return with(object, "auto_accept", object["decided_at"] == object["created_at"])
 }
 
 func validateShare(config kind.Values) []engine.Fault {

@@ -46,12 +46,11 @@ func (s *Server) complete(schema string, body map[string]any) {
 		body["principal"] = map[string]any{"kind": "service_account", "id": body["principal_id"], "name": "ci"}
 		delete(body, "principal_id")
 	case "Share":
-		body["state"] = "accepted"
+		body["state"], body["decided_at"] = "accepted", body["created_at"]
 		if body["target_public_key"] == "" {
 			body["target_public_key"] = "AAHZZFBCKGVVZX2Q5AV4QCH7TIFJ24OKOTU4DPRBTG5Y4RM5WXJCYCVF"
 		}
 		delete(body, "auto_accept")
-		delete(body, "expires_in")
 	case "Import":
 		if body["remote_public_key"] == "" {
 			body["remote_public_key"] = "AAHZZFBCKGVVZX2Q5AV4QCH7TIFJ24OKOTU4DPRBTG5Y4RM5WXJCYCVF"

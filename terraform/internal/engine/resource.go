@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -138,6 +139,7 @@ func (r *Resource) Read(ctx context.Context, req resource.ReadRequest, resp *res
 		return
 	case api.IsGone(err):
 		organization, _ := state["organization"].(string)
+		organization = cmp.Or(organization, noted(ctx, req.Private, "organization"))
 		if away := r.env.requireIn(ctx, organization); away != nil {
 			resp.Diagnostics.AddError("Cannot read "+r.kind.TypeName(), fmt.Sprintf("%v\n%v", err, away))
 			return
@@ -304,20 +306,28 @@ func isTrashed(object api.Object) bool {
 	return api.Text(object, "deleted_at") != ""
 }
 
-// Private data of a resource, where the version lies that a change starts from.
+// Private data of a resource, where the version lies that a change starts from, and the organisation it was seen in.
 type private interface {
 	GetKey(ctx context.Context, key string) ([]byte, diag.Diagnostics)
 }
 
 type privateWriter interface {
+	private
 	SetKey(ctx context.Context, key string, value []byte) diag.Diagnostics
 }
 
-func version(ctx context.Context, data private) string {
-	content, _ := data.GetKey(ctx, "etag")
-	var etag string
-	_ = json.Unmarshal(content, &etag)
-	return etag
+func version(ctx context.Context, data private) string { return noted(ctx, data, "etag") }
+
+func noted(ctx context.Context, data private, key string) string {
+	content, _ := data.GetKey(ctx, key)
+	var text string
+	_ = json.Unmarshal(content, &text)
+	return text
+}
+
+func note(ctx context.Context, data privateWriter, key, text string) diag.Diagnostics {
+	content, _ := json.Marshal(text)
+	return data.SetKey(ctx, key, content)
 }
 
 // save puts what was made or changed into the state; planned values stay as planned.
@@ -347,9 +357,17 @@ func (r *Resource) write(ctx context.Context, values kind.Values, etag string, s
 	}
 	state.Raw = raw
 	r.identify(ctx, values, identity, diagnostics)
-	if data != nil && etag != "" {
-		content, _ := json.Marshal(etag)
-		diagnostics.Append(data.SetKey(ctx, "etag", content)...)
+	if data == nil {
+		return
+	}
+	if etag != "" {
+		diagnostics.Append(note(ctx, data, "etag", etag)...)
+	}
+	// Most kinds do not name their organisation. Where it cannot be asked for now, the next refresh notes it.
+	if noted(ctx, data, "organization") == "" {
+		if own, err := r.env.organizations(ctx); err == nil && len(own) == 1 {
+			diagnostics.Append(note(ctx, data, "organization", own[0])...)
+		}
 	}
 }
 

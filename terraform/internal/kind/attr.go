@@ -83,7 +83,7 @@ type Attr struct {
 	Field string
 	// Local attributes are the provider's own and not sent.
 	Local bool
-	// CreateOnly fields are sent when the object is made and not read back.
+	// CreateOnly fields are sent when the object is made, and read back only where the state lacks them, as after an import.
 	CreateOnly bool
 	// UpdateOnly fields are sent to an existing object only.
 	UpdateOnly bool

@@ -8,12 +8,12 @@ import (
 )
 
 // Read turns the API's object into values. Where the server means the same as prior, prior's writing stays: "3d" for
-// "72h", an empty text for a missing one. Local and create-only attributes keep their prior value.
+// "72h", an empty text for a missing one. Local attributes keep their prior value, create-only ones where they have one.
 func Read(attrs []Attr, object map[string]any, prior Values) Values {
 	out := make(Values, len(attrs))
 	for _, a := range attrs {
 		before := prior[a.Name]
-		if a.Local || a.CreateOnly || a.WriteOnly {
+		if a.Local || a.WriteOnly || (a.CreateOnly && before != nil && !IsUnknown(before)) {
 			out[a.Name] = before
 			continue
 		}

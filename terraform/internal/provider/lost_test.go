@@ -159,6 +159,27 @@ func TestTokenOfAnotherOrganisationEmptiesNoState(t *testing.T) {
 	}})
 }
 
+func TestTokenOfAnotherOrganisationEmptiesNoStateThatNamesNone(t *testing.T) {
+	f := serve(t)
+	accountAlone := f.with(`
+removed {
+  from = penstock_project.p
+  lifecycle { destroy = false }
+}
+resource "penstock_account" "a" { name = "orders" }
+`)
+	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+		{Config: f.with(base)},
+		{Config: accountAlone},
+		{
+			PreConfig:   func() { f.MoveToken("org_01J9ZQ4T7YJ3M5X8R2B6C0D1EG") },
+			Config:      accountAlone,
+			ExpectError: regexp.MustCompile(`(?s)does\s+not\s+work\s+in\s+the\s+organisation`),
+		},
+		{PreConfig: func() { f.MoveToken(contract.OrganizationID) }, Config: accountAlone, ConfigPlanChecks: emptyPlan},
+	}})
+}
+
 // What only the apply finds out is not tried when planning.
 func TestChangeByWhatIsKnownAfterApply(t *testing.T) {
 	f := serve(t)
