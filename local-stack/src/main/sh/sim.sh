@@ -43,6 +43,7 @@ run_sim() {
     tests=$tests,$(sim_test "$name") || exit 1
   done
   build_server
-  mvn_run -q -Dquick -pl data-plane/jetstream test -Dtest="${tests#,}" -Dpenstock.seeds="$seeds" \
+  # Seeds make much garbage and keep none: the simplest collector is the cheapest.
+  JDK_JAVA_OPTIONS="-XX:+UseSerialGC ${JDK_JAVA_OPTIONS:-}" mvn_run -q -Dquick -pl data-plane/jetstream test -Dtest="${tests#,}" -Dpenstock.seeds="$seeds" \
     -Dpenstock.seeds.from="$from" -Dpenstock.seeds.threads="$threads" -Dmaven.test.redirectTestOutputToFile=false
 }

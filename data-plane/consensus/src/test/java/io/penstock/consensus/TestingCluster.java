@@ -325,7 +325,10 @@ public final class TestingCluster {
     }
 
     boolean reachable(String a, String b) {
-        return knows(a) && knows(b) && node(a).up && node(b).up && !cutPairs.contains(pair(a, b));
+        Node one = nodes.get(a);
+        Node other = nodes.get(b);
+        boolean up = one != null && other != null && one.up && other.up;
+        return up && (cutPairs.isEmpty() || !cutPairs.contains(pair(a, b)));
     }
 
     private static String pair(String a, String b) {
