@@ -4,6 +4,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.Enumeration;
 import java.util.HashSet;
@@ -73,7 +74,9 @@ public final class MergeJars {
             return;
         }
         if (name.startsWith(NATIVE)) {
-            Files.write(natives.resolve(file), content);
+            // Never in place: a server that runs has the library mapped, and would crash.
+            Path fresh = Files.write(natives.resolve(file + ".new"), content);
+            Files.move(fresh, natives.resolve(file), StandardCopyOption.ATOMIC_MOVE);
         } else if (name.startsWith(SERVICES)) {
             services.computeIfAbsent(name, key -> new StringBuilder())
                     .append(new String(content, StandardCharsets.UTF_8))
