@@ -72,6 +72,18 @@ class UnforcedLogTest {
     }
 
     @Test
+    void goesOnOnceANodeThatIsGoneComesBackEmpty() {
+        rig.kill(helper);
+        rig.kill(leader);
+        rig.wipe(leader);
+
+        List.of(helper, behind, leader).forEach(rig::revive);
+        rig.commit(3);
+
+        assertThat(rig.numbers(rig.leader())).containsExactly(1L, 2L, 3L);
+    }
+
+    @Test
     void aCleanStopDoesNotEndTheDoubt() {
         rig.cutPower(helper);
         rig.stop(leader);
