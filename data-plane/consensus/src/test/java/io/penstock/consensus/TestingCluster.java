@@ -5,12 +5,14 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -66,7 +68,7 @@ public final class TestingCluster {
     private final Random random;
     private final PriorityQueue<Event> events = new PriorityQueue<>(
             (a, b) -> a.time != b.time ? Long.compare(a.time, b.time) : Long.compare(a.order, b.order));
-    private final Map<String, Node> nodes = new TreeMap<>();
+    private final Map<String, Node> nodes = new LinkedHashMap<>();
     private final Map<String, Long> terms = new HashMap<>();
     private final Set<String> cutPairs = new HashSet<>();
 
@@ -81,7 +83,7 @@ public final class TestingCluster {
     public TestingCluster(long seed, String... names) {
         this.seed = seed;
         this.random = new Random(seed);
-        for (String name : names) {
+        for (String name : new TreeSet<>(List.of(names))) {
             nodes.put(name, new Node(name));
         }
     }
@@ -180,6 +182,16 @@ public final class TestingCluster {
             }
             step();
         }
+    }
+
+    /** As {@link #runUntil}, for a condition that lasts and costs more than an event: it is looked at every 20 ms. */
+    public void pollUntil(BooleanSupplier condition, long nanos) {
+        runUntil(
+                () -> {
+                    run(20 * MILLI);
+                    return condition.getAsBoolean();
+                },
+                nanos);
     }
 
     /** All replicas, for a failure's message. */

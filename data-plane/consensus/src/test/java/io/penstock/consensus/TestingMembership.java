@@ -1,20 +1,27 @@
 package io.penstock.consensus;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /** The members at some index of a {@link TestingReplica}; {@code old} holds the voters of before while they change. */
-record TestingMembership(Set<String> voters, Set<String> learners, Set<String> old) {
-    static TestingMembership of(Collection<String> voters) {
-        return new TestingMembership(new TreeSet<>(voters), Set.of(), Set.of());
+record TestingMembership(Set<String> voters, Set<String> learners, Set<String> old, List<String> all) {
+    TestingMembership(Set<String> voters, Set<String> learners, Set<String> old) {
+        this(
+                voters,
+                learners,
+                old,
+                Stream.of(voters, learners, old)
+                        .flatMap(Set::stream)
+                        .distinct()
+                        .sorted()
+                        .toList());
     }
 
-    Set<String> all() {
-        Set<String> all = new TreeSet<>(voters);
-        all.addAll(learners);
-        all.addAll(old);
-        return all;
+    static TestingMembership of(Collection<String> voters) {
+        return new TestingMembership(new TreeSet<>(voters), Set.of(), Set.of());
     }
 
     boolean majority(Collection<String> there) {
@@ -22,6 +29,10 @@ record TestingMembership(Set<String> voters, Set<String> learners, Set<String> o
     }
 
     private static boolean majority(Set<String> voters, Collection<String> there) {
-        return voters.stream().filter(there::contains).count() * 2 > voters.size();
+        int count = 0;
+        for (String voter : voters) {
+            count += there.contains(voter) ? 1 : 0;
+        }
+        return count * 2 > voters.size();
     }
 }

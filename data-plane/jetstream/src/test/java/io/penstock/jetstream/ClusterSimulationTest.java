@@ -228,7 +228,7 @@ class ClusterSimulationTest {
         }
 
         private void awaitWhole() {
-            cluster.nodes.runUntil(
+            cluster.nodes.pollUntil(
                     () -> {
                         Member leader = cluster.metaLeader();
                         return leader != null
