@@ -55,7 +55,8 @@ public interface RaftGroup extends ReplicatedLog {
 
     /**
      * A point such that whoever has applied up to it has seen everything acknowledged before the call; asked of the
-     * leader by a follower. It completes once this replica has applied that much, with the index.
+     * leader by a follower. It completes once this replica has applied that much, with the index, and fails when that
+     * takes more than 3 s.
      */
     CompletionStage<Long> readIndex();
 

@@ -17,6 +17,7 @@ import java.util.function.LongConsumer;
 /** A replica of a group in a {@link TestingCluster}: Raft but for the elections, which the cluster decides. */
 final class TestingReplica implements RaftGroup {
     private static final long HEARTBEAT = 50_000_000L;
+    private static final long READ_PATIENCE = 3_000_000_000L;
     private static final int BATCH = 16;
 
     /** Answers to an append that is not taken: there is a newer term; or what comes before it is not there. */
@@ -274,6 +275,11 @@ final class TestingReplica implements RaftGroup {
     @Override
     public CompletionStage<Long> readIndex() {
         CompletableFuture<Long> done = new CompletableFuture<>();
+        later(READ_PATIENCE, () -> {
+            if (!done.isDone()) {
+                loop.execute(() -> fail(done, "the leader did not answer in time"));
+            }
+        });
         if (leading) {
             confirmRead(commit, done);
         } else if (leader.isEmpty()) {

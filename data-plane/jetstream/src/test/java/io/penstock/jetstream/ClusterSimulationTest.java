@@ -248,7 +248,7 @@ class ClusterSimulationTest {
             try {
                 cluster.nodes.runUntil(this::settled, 300 * SECOND);
             } catch (AssertionError e) {
-                throw new AssertionError("unsettled: " + unsettled, e);
+                throw new AssertionError("unsettled: " + unsettled + cluster.describe(), e);
             }
             names();
             for (Map.Entry<String, TreeMap<Long, String>> stream : streams.entrySet()) {

@@ -310,4 +310,19 @@ final class TestingMembers {
                 "{\"name\":\"%s\",\"subjects\":[\"%s\"],\"num_replicas\":%d%s}"
                         .formatted(name, subject, replicas, more.isEmpty() ? "" : "," + more));
     }
+
+    /** What each replica has, for the message of a failure. */
+    String describe() {
+        StringBuilder out = new StringBuilder();
+        members.values()
+                .forEach(m -> m.host.engines().forEach(engine -> {
+                    out.append("\n%s %s %s:"
+                            .formatted(m.name, engine.group(), engine.log().role()));
+                    engine.streams()
+                            .all()
+                            .forEach(s -> out.append(" %s %s version %d,"
+                                    .formatted(s.config().name(), s.phase(), s.version() - m.cluster.origin())));
+                }));
+        return out.toString();
+    }
 }
