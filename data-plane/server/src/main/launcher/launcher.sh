@@ -51,4 +51,13 @@ set -- -cp "$home/lib/@NAME@.jar" -Djava.library.path="$home/lib/native" io.pens
 if [ -r "$home/lib/@NAME@.aot" ]; then
     set -- -XX:AOTCache="$home/lib/@NAME@.aot" -Xlog:aot=off -Xlog:cds=off "$@"
 fi
-exec "$java_home/bin/java" @JVM_FLAGS@ $PENSTOCK_JAVA_OPTS -Dpenstock.executable="$name" -Dpenstock.pid=$$ "$@"
+# Under nohup, or as a background job of a script, HUP and INT (bits 1 and 2) come ignored, and a JVM leaves them so.
+heed=
+if [ -r /proc/$$/status ]; then
+    while read -r key mask && [ "$key" != SigIgn: ]; do :; done </proc/$$/status
+    case $mask in
+        *[048c]) ;;
+        *) env --default-signal=HUP,INT true 2>/dev/null && heed="env --default-signal=HUP,INT" ;;
+    esac
+fi
+exec $heed "$java_home/bin/java" @JVM_FLAGS@ $PENSTOCK_JAVA_OPTS -Dpenstock.executable="$name" -Dpenstock.pid=$$ "$@"

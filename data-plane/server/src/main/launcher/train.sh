@@ -30,7 +30,6 @@ fail() {
 }
 timeout 120 "$java_home/bin/java" -XX:TieredStopAtLevel=1 "$scripts/TrainingClient.java" "$work" "$server" \
     >>"$work/log" 2>&1 || fail
-# Not INT: a shell's background jobs ignore it.
 kill -TERM "$server"
 # The JVM writes the cache on its way out, by a process of its own.
 waited=0

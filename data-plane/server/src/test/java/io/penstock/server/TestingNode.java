@@ -64,7 +64,10 @@ final class TestingNode implements AutoCloseable {
 
     /** The command that runs our main. */
     static List<String> program() {
+        // As the launcher does: the tests may run under nohup, or in the background.
         return List.of(
+                "env",
+                "--default-signal=HUP,INT",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",

@@ -1,0 +1,49 @@
+package io.penstock.testkit;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The executable that the build makes. */
+@Tag("wire")
+class LauncherTest {
+    @TempDir
+    Path folder;
+
+    @Test
+    void reloadsAndQuitsThoughItsParentIgnoredTheSignals() throws Exception {
+        Path parent = Files.writeString(
+                folder.resolve("parent"), "#!/bin/sh\ntrap '' HUP INT\nexec '" + Programs.broker() + "' \"$@\"\n");
+        assertThat(parent.toFile().setExecutable(true)).isTrue();
+        try (ServerProcess server = ServerProcess.start(parent, folder, "")) {
+            ProcessHandle process = ProcessHandle.of(server.pid()).orElseThrow();
+            awaitLog(server, "Server is ready");
+
+            signal("HUP", process);
+            awaitLog(server, "Reloaded server configuration");
+            signal("INT", process);
+
+            assertThat(process.onExit()).succeedsWithin(Duration.ofMinutes(1));
+        }
+    }
+
+    private static void awaitLog(ServerProcess server, String text) {
+        Awaitility.await(text)
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> server.logText().contains(text));
+    }
+
+    private static void signal(String name, ProcessHandle process) throws IOException, InterruptedException {
+        assertThat(new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
+                        .start()
+                        .waitFor())
+                .isZero();
+    }
+}
