@@ -769,6 +769,10 @@ final class TestingReplica implements RaftGroup {
                 become(Role.LEADER);
             }
         }
+        // As with the engine: it may have been a learner already when it first heard a leader.
+        if (stored.waiting) {
+            admit(applied, stored.members(applied));
+        }
         if (applied > before) {
             machine.applied(applied);
         }
@@ -804,7 +808,7 @@ final class TestingReplica implements RaftGroup {
     private void admit(long index, TestingMembership members) {
         if (stored.waiting
                 && stored.waitsAbove >= 0
-                && index > stored.waitsAbove
+                && index >= stored.waitsAbove
                 && members.learners().contains(node.name)) {
             stored.waiting = false;
         }

@@ -19,7 +19,7 @@ final class TestingStoredLog {
     /** Casts no vote: it may have forgotten one. */
     boolean waiting;
 
-    /** Only members told above this index let a waiting replica vote. */
+    /** Only members as of this index or later let a waiting replica vote. */
     long waitsAbove = -1;
 
     long last() {
