@@ -29,7 +29,11 @@ final class Outbox {
     private byte[] block;
 
     private int length;
+
+    /** Bytes of the batch before, or of this one once it has filled a buffer: the next begins so large, since growing copies. */
     private int lastLength;
+
+    private boolean filled;
 
     /** What was written before; null when nothing was. */
     private ByteBuf buffer;
@@ -185,6 +189,8 @@ final class Outbox {
         if (buffer != null && buffer.maxWritableBytes() < length + more) {
             pass(buffer);
             buffer = null;
+            filled = true;
+            lastLength = BUFFER_BYTES;
         }
         if (buffer == null) {
             int size = Math.max(length + more, BUFFER_BYTES);
@@ -286,7 +292,8 @@ final class Outbox {
             moveToBuffer(0);
         }
         if (buffer != null) {
-            lastLength = Math.min(buffer.readableBytes(), BUFFER_BYTES);
+            lastLength = filled ? BUFFER_BYTES : Math.min(buffer.readableBytes(), BUFFER_BYTES);
+            filled = false;
             pass(buffer);
             buffer = null;
         }

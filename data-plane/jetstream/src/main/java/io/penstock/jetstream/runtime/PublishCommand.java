@@ -49,7 +49,12 @@ final class PublishCommand implements Incoming {
         String subject = message.subject();
         int headers = message.headersLength();
         int payload = message.payloadLength();
-        ByteWriter out = new ByteWriter(1 + 10 + 5 + subject.length() + 5 + headers + payload);
+        int head = 1
+                + ByteWriter.varintBytes(stream.id())
+                + ByteWriter.varintBytes(subject.length())
+                + subject.length()
+                + ByteWriter.varintBytes(headers);
+        ByteWriter out = new ByteWriter(head + headers + payload);
         out.u8(RecordType.PUBLISH.code()).varint(stream.id()).latin(subject).varint(headers);
         int headersAt = out.reserve(headers);
         int payloadAt = out.reserve(payload);

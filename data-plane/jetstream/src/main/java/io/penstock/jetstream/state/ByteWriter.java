@@ -24,7 +24,7 @@ public final class ByteWriter {
 
     /** Seven bits a byte, low ones first; negative numbers take ten bytes. */
     public ByteWriter varint(long value) {
-        ensure(10);
+        ensure(varintBytes(value));
         long rest = value;
         while ((rest & ~0x7fL) != 0) {
             bytes[length++] = (byte) (rest | 0x80);
@@ -32,6 +32,11 @@ public final class ByteWriter {
         }
         bytes[length++] = (byte) rest;
         return this;
+    }
+
+    /** How many bytes {@link #varint} takes for it. */
+    public static int varintBytes(long value) {
+        return Math.ceilDiv(Long.SIZE - Long.numberOfLeadingZeros(value | 1), 7);
     }
 
     /** A length and the characters, which are bytes of the wire. */
