@@ -784,7 +784,7 @@ final class TestingReplica implements RaftGroup {
 
     private void membersApplied(Entry entry) {
         admit(applied, entry.members());
-        if (leading && !entry.members().old().isEmpty() && stored.last() >= applied) {
+        if (leading && !entry.members().old().isEmpty() && entry.members().equals(members())) {
             long index = append(new Entry(
                     stored.term,
                     lastTime,
