@@ -50,6 +50,10 @@ final class ChaosRound implements AutoCloseable {
             proposeFor(random.nextInt(1_500));
         }
         heal();
+        // Before anything more is proposed: streams wait for one entry before they send the next.
+        rig.until(
+                "an outcome of all proposals",
+                () -> rig.nodes().stream().allMatch(node -> rig.log(node).pendingBytes() == 0));
         rig.commit(-1);
         rig.untilAllHave(-1);
         return check();

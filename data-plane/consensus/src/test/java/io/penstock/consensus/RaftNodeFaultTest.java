@@ -405,4 +405,23 @@ class RaftNodeFaultTest {
             assertThat(rig.numbers(node)).containsExactly(2L);
         }
     }
+
+    @Test
+    void commitsALastEntryOnceTheDisksOfAllFollowersGoOn() {
+        rig.close();
+        // The leader is to stay: a new one would commit the entry with its first.
+        rig = new RaftRig(UnaryOperator.identity(), 1_200, 200);
+        rig.commit(1);
+        rig.untilAllHave(1);
+        String leader = rig.leaderWithLease();
+        List<String> followers =
+                rig.nodes().stream().filter(node -> !node.equals(leader)).toList();
+        followers.forEach(node -> rig.node(node).disk.capacity(0));
+
+        rig.propose(leader, 2);
+        rig.until("new ways to both followers", () -> rig.node(leader).engine.watchdogResets() >= 2);
+        followers.forEach(node -> rig.node(node).disk.capacity(Long.MAX_VALUE));
+
+        rig.untilAllHave(2);
+    }
 }

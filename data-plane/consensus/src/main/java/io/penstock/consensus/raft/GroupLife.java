@@ -9,6 +9,7 @@ import com.alipay.sofa.jraft.core.ReplicatorType;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import com.alipay.sofa.jraft.entity.Task;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
@@ -17,6 +18,7 @@ import com.alipay.sofa.jraft.rpc.RpcResponseClosureAdapter;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.storage.journal.JournalGroup;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -399,6 +401,18 @@ final class GroupLife {
         });
     }
 
+    /** Has the leader append an entry that says nothing, for the sake of the answers to it. */
+    void proposeNothing() {
+        Node present = engine;
+        try {
+            if (present != null) {
+                present.apply(new Task(ByteBuffer.wrap(EntryCodec.nothing()), null));
+            }
+        } catch (RuntimeException e) {
+            LOG.debug("group {} takes no entries: {}", group.name(), e.toString());
+        }
+    }
+
     /** The watchdog: appends to a follower go unanswered though it lives; the engine's way to it is made anew. */
     private void stuck(String name) {
         later(0, () -> {
@@ -413,6 +427,8 @@ final class GroupLife {
             boolean voter = members.present().voters().contains(name);
             if (group.engineLeads()) {
                 replicators.addReplicator(peer, voter ? ReplicatorType.Follower : ReplicatorType.Learner);
+                // What the follower has by now is not sent again, and counts only with its answer to a later entry.
+                proposeNothing();
             }
         });
     }

@@ -4,20 +4,16 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.conf.Configuration;
-import com.alipay.sofa.jraft.entity.Task;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.ReplicatedLog.Role;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A leader's changes of who learns and who votes, as {@link RaftGroup} describes them. Called on the group's loop. */
 final class MemberChanges {
-    private static final Logger LOG = LoggerFactory.getLogger(MemberChanges.class);
+
     private static final long NUDGE_NANOS = 200_000_000L;
 
     private final RaftLog group;
@@ -92,16 +88,10 @@ final class MemberChanges {
     /** The engine counts a newcomer as caught up only when it answers to an entry: on a quiet group there is none. */
     private void nudge(CompletableFuture<Void> change) {
         loop.schedule(NUDGE_NANOS, () -> {
-            Node engine = life.engine();
-            if (change.isDone() || group.role() != Role.LEADER || engine == null) {
-                return;
+            if (!change.isDone() && group.role() == Role.LEADER) {
+                life.proposeNothing();
+                nudge(change);
             }
-            try {
-                engine.apply(new Task(ByteBuffer.wrap(EntryCodec.nothing()), null, group.term()));
-            } catch (RuntimeException e) {
-                LOG.debug("group {} takes no entries: {}", group.name(), e.toString());
-            }
-            nudge(change);
         });
     }
 
