@@ -18,6 +18,9 @@ final class LossyLinks implements PeerLinks {
         boolean lost(String from, String to, byte[] payload);
     }
 
+    /** A real link loses nothing without breaking, and after so much silence it fails all who wait, however patient. */
+    private static final long SILENCE_MILLIS = 3_000;
+
     private final PeerLinks links;
     private final Loss loss;
 
@@ -31,7 +34,8 @@ final class LossyLinks implements PeerLinks {
         if (!loss.lost(links.self(), peer, payload)) {
             return links.request(peer, channel, payload, patience);
         }
-        Executor later = CompletableFuture.delayedExecutor(patience.toMillis(), TimeUnit.MILLISECONDS);
+        Executor later =
+                CompletableFuture.delayedExecutor(Math.min(patience.toMillis(), SILENCE_MILLIS), TimeUnit.MILLISECONDS);
         CompletableFuture<byte[]> never = new CompletableFuture<>();
         later.execute(
                 () -> never.completeExceptionally(new LinkException(LinkException.Reason.TIMEOUT, "lost by the test")));

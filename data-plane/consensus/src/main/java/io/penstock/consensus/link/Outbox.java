@@ -49,11 +49,11 @@ final class Outbox {
         this.backlogBytes = backlogBytes;
     }
 
-    /** Sends a frame now or as soon as it can be; false when too much waits already. */
+    /** Sends a frame now or as soon as it can be; false when too much waits already, but never for a FAILURE. */
     boolean send(LinkFrame frame) {
         int size = frame.size();
         long waiting = waitingBytes.addAndGet(size);
-        if (waiting > backlogBytes && waiting > size) {
+        if (waiting > backlogBytes && waiting > size && frame.kind() != LinkFrame.Kind.FAILURE) {
             waitingBytes.addAndGet(-size);
             return false;
         }

@@ -426,7 +426,8 @@ public final class TcpPeerLinks implements PeerLinks {
         private void answer(LinkFrame.Kind kind, byte[] payload) {
             if (frame.kind() == LinkFrame.Kind.REQUEST
                     && !connection.send(new LinkFrame(kind, frame.id(), "", payload))) {
-                LOG.debug("an answer to {} is dropped: too much waits", connection.peerName());
+                // Who asked for a copy of the state to be installed would wait for half an hour.
+                fail("the answer was dropped: too much waits to be sent");
             }
         }
     }

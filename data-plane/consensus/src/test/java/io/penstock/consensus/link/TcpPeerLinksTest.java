@@ -392,4 +392,25 @@ class TcpPeerLinksTest {
         assertThat(atA.seen.poll(1, TimeUnit.SECONDS)).isNull();
         assertThat(a.peers()).isEmpty();
     }
+
+    @Test
+    void leavesNobodyWaitingForAnAnswerThatFoundNoRoom() throws Exception {
+        TcpPeerLinks a = open("a");
+        TcpPeerLinks b = open("b");
+        List<PeerLinks.Request> asked = new ArrayList<>();
+        b.serve("large", request -> {
+            asked.add(request);
+            if (asked.size() == 2) {
+                asked.forEach(each -> each.reply(new byte[33 << 20]));
+            }
+        });
+        Events events = listen(a);
+        call(a, b);
+        events.expect("up b");
+
+        var _ = a.request("b", "large", bytes("first"), Duration.ofHours(1));
+        var second = a.request("b", "large", bytes("second"), Duration.ofHours(1));
+
+        assertThat(second.handle((answer, failure) -> "an outcome")).succeedsWithin(PATIENCE);
+    }
 }
