@@ -210,8 +210,9 @@ final class RaftRig implements LogRig {
     public void powerLoss() {
         List<Node> dying = List.copyOf(running.values());
         running.clear();
-        dying.forEach(node -> disks.put(node.name, node.disk.powerLoss(random)));
+        // Links first: the nodes run on, and must commit nothing that the images of their disks were too early for.
         dying.forEach(node -> node.links.close());
+        dying.forEach(node -> disks.put(node.name, node.disk.powerLoss(random)));
         dying.forEach(Node::stop);
         dying.forEach(node -> stopped.put(node.name, node));
     }
