@@ -3,6 +3,7 @@ package io.penstock.controlplane.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.NullNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.broker.Broker.Node;
 import io.penstock.controlplane.broker.Views;
 import java.util.ArrayList;
@@ -180,7 +181,10 @@ public final class Topology {
 
     private static GroupView group(List<Placed> members) {
         Placed first = members.getFirst();
-        JsonNode cluster = first.cluster();
+        // Where one stream is on its way to says nothing of the group.
+        JsonNode cluster = first.cluster() instanceof ObjectNode ofStream
+                ? ofStream.deepCopy().without("desired")
+                : null;
         return new GroupView(
                 cluster == null ? null : cluster.path("raft_group").textValue(),
                 members.stream().mapToInt(Placed::size).max().orElse(1),
