@@ -3,6 +3,8 @@ import { confirmByName, expect, listen, test } from '../support/tenants.ts';
 test.describe.configure({ mode: 'serial' });
 
 test('what is exported to one account arrives there and nowhere else', async ({ owner, guest, stranger }) => {
+  // An open console asks the broker for its own account every few seconds, which a subscriber to everything would hear.
+  await stranger.page.goto('about:blank');
   const { public_key: guestKey } = await guest.call<{ public_key: string }>('GET', `/accounts/${guest.account}`);
 
   const page = await owner.goto('/sharing');
