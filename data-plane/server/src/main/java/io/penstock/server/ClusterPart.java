@@ -134,7 +134,8 @@ final class ClusterPart implements ClusterJoin {
 
     @Override
     public RaftEngine raft(Journal journal, Disk disk, Path raftDirectory) {
-        return RaftNode.open(new RaftOptions(name, raftDirectory, disk, journal, links, ClusterPart::halt));
+        return RaftNode.open(new RaftOptions(name, raftDirectory, disk, journal, links, ClusterPart::halt)
+                .begunAt(Main.BEGUN_NANOS));
     }
 
     /** Going on would break what was promised. */

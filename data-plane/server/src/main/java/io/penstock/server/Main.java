@@ -16,6 +16,9 @@ public final class Main {
     /** Name in front of every message, whatever the file is called that was run. */
     static final String COMMAND = "nats-server";
 
+    /** When this process began, as {@link System#nanoTime} tells; a little later, never earlier. */
+    static final long BEGUN_NANOS = System.nanoTime();
+
     private static final PrintStream OUT = stream(FileDescriptor.out);
     private static final PrintStream ERR = stream(FileDescriptor.err);
 

@@ -46,11 +46,17 @@ final class Candidacy {
     /** How long an election under way is left alone, at least; up to as much more by the dice. */
     private static final long ELECTION_MILLIS = 600;
 
+    /** So often a group without a leader asks again after {@link #LEADERLESS_MILLIS}: others may be just starting. */
+    private static final int EAGER_QUESTIONS = 15;
+
     private static final Duration PATIENCE = Duration.ofMillis(500);
 
     private final RaftNode node;
     private final RaftLog group;
     private final GroupLife life;
+
+    /** Whether an earlier process may have acknowledged a leader for this replica. */
+    private final boolean hasPast;
 
     /** When the leader was last heard, as {@link System#nanoTime} tells; written by the links' thread. */
     private volatile long heard = System.nanoTime();
@@ -60,6 +66,9 @@ final class Candidacy {
 
     /** When next to ask, 0 while there is no reason; owned by the watch of the node. */
     private long askAt;
+
+    /** How often it was asked for the present reason; owned as {@link #askAt}. */
+    private int questions;
 
     private long lookedAt = System.nanoTime();
 
@@ -72,6 +81,7 @@ final class Candidacy {
         this.node = node;
         this.group = group;
         this.life = life;
+        this.hasPast = life.savedTerm() > 0;
     }
 
     /** The leader gave a sign of life. */
@@ -135,7 +145,7 @@ final class Candidacy {
         String candidate = PeerNames.node(PeerId.parsePeer(vote.getServerId()));
         if (vote.getPreVote()) {
             asked = new Question(candidate, vote.getTerm(), now);
-            return false;
+            return inheritsPromise(now);
         }
         Question before = asked;
         String leader = group.leader();
@@ -146,6 +156,11 @@ final class Candidacy {
                 && !leader.isEmpty()
                 && !leader.equals(candidate)
                 && node.links().up(leader);
+    }
+
+    /** Whom the process before acknowledged last is not on disk: a leader that is cut off may still count on it. */
+    private boolean inheritsPromise(long now) {
+        return hasPast && node.justBegun(now);
     }
 
     private boolean ranksBefore(String candidate) {
@@ -180,10 +195,12 @@ final class Candidacy {
         if (candidates.size() <= voters().size() / 2 || rank < 0) {
             askAt = 0;
         } else if (askAt == 0) {
+            questions = 0;
             askAt = now + (rank * RANK_MILLIS + (leader.isEmpty() ? LEADERLESS_MILLIS : 0)) * 1_000_000;
         }
-        if (askAt != 0 && now - askAt >= 0 && now - quietUntil >= 0) {
-            askAt = now + electionMillis() * 1_000_000;
+        if (askAt != 0 && now - askAt >= 0 && now - quietUntil >= 0 && !inheritsPromise(now)) {
+            boolean eager = leader.isEmpty() && ++questions <= EAGER_QUESTIONS;
+            askAt = now + (eager ? LEADERLESS_MILLIS : electionMillis()) * 1_000_000;
             ask(leader, candidates);
         }
     }
@@ -218,29 +235,52 @@ final class Candidacy {
             if (other.equals(node.node())) {
                 continue;
             }
-            byte[] question = Rpc.encode(RequestVoteRequest.newBuilder()
-                    .setPreVote(true)
-                    .setGroupId(RaftNode.engineName(group.name()))
-                    .setServerId(PeerNames.peer(node.node()).toString())
-                    .setPeerId(PeerNames.peer(other).toString())
-                    .setTerm(term + 1)
-                    .setLastLogIndex(last.getIndex())
-                    .setLastLogTerm(last.getTerm())
-                    .build());
+            byte[] question =
+                    Rpc.encode(request(other, term + 1, last).setPreVote(true).build());
             var _ = node.links().request(other, Rpc.CHANNEL, question, PATIENCE).whenComplete((answer, failure) -> {
-                if (failure == null && isYes(answer) && granted.incrementAndGet() == needed) {
+                RequestVoteResponse said =
+                        failure == null ? response(answer) : RequestVoteResponse.getDefaultInstance();
+                if (said.getTerm() > term) {
+                    // Its vote of the term asked about is spent: standing now would be in vain, and cost a time-out.
+                    life.later(0, () -> catchUpWith(said.getTerm()));
+                } else if (said.getGranted() && granted.incrementAndGet() == needed) {
                     life.later(0, () -> standUnlessQuiet(missing, term));
                 }
             });
         }
     }
 
-    private static boolean isYes(byte[] answer) {
+    /** What is no answer to the question counts as a no. */
+    private static RequestVoteResponse response(byte[] answer) {
         try {
-            return Rpc.decode(answer) instanceof RequestVoteResponse response && response.getGranted();
+            return Rpc.decode(answer) instanceof RequestVoteResponse response
+                    ? response
+                    : RequestVoteResponse.getDefaultInstance();
         } catch (InvalidProtocolBufferException e) {
-            return false;
+            return RequestVoteResponse.getDefaultInstance();
         }
+    }
+
+    /**
+     * Makes the engine take a newer term, by a request for a vote that cannot be granted: no log is shorter than the one it
+     * names. Should the engine have reached that term meanwhile, nothing happens.
+     */
+    private void catchUpWith(long term) {
+        if (life.savedTerm() < term && life.engine() instanceof NodeImpl present) {
+            var _ = present.handleRequestVoteRequest(request(node.node(), term, new LogId(-1, -1))
+                    .setPreVote(false)
+                    .build());
+        }
+    }
+
+    private RequestVoteRequest.Builder request(String voter, long term, LogId last) {
+        return RequestVoteRequest.newBuilder()
+                .setGroupId(RaftNode.engineName(group.name()))
+                .setServerId(PeerNames.peer(node.node()).toString())
+                .setPeerId(PeerNames.peer(voter).toString())
+                .setTerm(term)
+                .setLastLogIndex(last.getIndex())
+                .setLastLogTerm(last.getTerm());
     }
 
     private void standUnlessQuiet(String missing, long term) {

@@ -234,6 +234,11 @@ public final class RaftNode implements RaftEngine, RaftEvents {
         return control;
     }
 
+    /** Whether this process is younger than an election time-out. */
+    boolean justBegun(long now) {
+        return now - options.begunNanos() < electionNanos();
+    }
+
     long electionNanos() {
         return options.electionMillis() * 1_000_000L;
     }

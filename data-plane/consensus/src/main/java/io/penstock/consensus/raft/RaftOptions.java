@@ -17,6 +17,8 @@ import java.util.function.Consumer;
  * @param electionMillis silence of a leader after which others stand for election; default 1,200. A silent leader is missed
  *     a quarter of that later; the engine's own timers may notice it in between
  * @param spreadMillis up to so much more between two strikes of the engine's own timers, by the dice; default 300
+ * @param begunNanos when this process began, as {@link System#nanoTime} tells: what the one before it promised a leader
+ *     holds for an election time-out from then; default now
  * @param halt ends the process when going on would break what was promised: hears why
  */
 public record RaftOptions(
@@ -27,13 +29,18 @@ public record RaftOptions(
         PeerLinks links,
         int electionMillis,
         int spreadMillis,
+        long begunNanos,
         Consumer<String> halt) {
     public RaftOptions(
             String node, Path directory, Disk disk, Journal journal, PeerLinks links, Consumer<String> halt) {
-        this(node, directory, disk, journal, links, 1_200, 300, halt);
+        this(node, directory, disk, journal, links, 1_200, 300, System.nanoTime(), halt);
     }
 
     public RaftOptions withElection(int millis, int spread) {
-        return new RaftOptions(node, directory, disk, journal, links, millis, spread, halt);
+        return new RaftOptions(node, directory, disk, journal, links, millis, spread, begunNanos, halt);
+    }
+
+    public RaftOptions begunAt(long nanos) {
+        return new RaftOptions(node, directory, disk, journal, links, electionMillis, spreadMillis, nanos, halt);
     }
 }
