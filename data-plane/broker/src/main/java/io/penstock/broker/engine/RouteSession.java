@@ -360,6 +360,10 @@ final class RouteSession implements RouteSink {
     public void onError(byte[] bytes, int offset, int length) {
         String text = new String(bytes, offset, length, StandardCharsets.UTF_8);
         refusal = text;
+        if (text.contains(ErrorText.DUPLICATE_ROUTE)) {
+            route.close(ClosedReason.DUPLICATE_ROUTE, null);
+            return;
+        }
         LOG.warn("{} - rid:{} - the other node says {}", route.host(), route.id, text);
         route.close(ClosedReason.PARSE_ERROR, null);
     }

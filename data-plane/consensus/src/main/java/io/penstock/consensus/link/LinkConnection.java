@@ -20,6 +20,9 @@ import org.slf4j.LoggerFactory;
  * called from any.
  */
 final class LinkConnection extends ByteToMessageDecoder {
+    /** Why a connection ended that nobody here had anything against. */
+    static final String HUNG_UP = "the peer closed the connection";
+
     private static final Logger LOG = LoggerFactory.getLogger(LinkConnection.class);
 
     private static final long GREETING_MILLIS = 4_000;
@@ -65,7 +68,7 @@ final class LinkConnection extends ByteToMessageDecoder {
     private Handshake.Hello peer;
     private boolean proven;
     private ChannelFuture lastGreeting;
-    private String closeReason = "the peer closed the connection";
+    private String closeReason = HUNG_UP;
 
     /** Set once, before the first frame is handed out. */
     private volatile Channel channel;
@@ -89,6 +92,11 @@ final class LinkConnection extends ByteToMessageDecoder {
     /** Whose connection it is or was to be; null when a caller did not get so far as to prove its name. */
     String expectedOrPeer() {
         return caller ? expected : proven ? peer.name() : null;
+    }
+
+    /** Whether the other side has said who it is. */
+    boolean greeted() {
+        return peer != null;
     }
 
     String peerName() {

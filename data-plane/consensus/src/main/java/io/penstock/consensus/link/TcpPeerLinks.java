@@ -388,7 +388,9 @@ public final class TcpPeerLinks implements PeerLinks {
             if (peer != null) {
                 peer.closed(connection, reason);
             } else {
-                (reason.contains(Peer.CROSSED) ? LOG.atDebug() : LOG.atWarn())
+                // Of two that call each other at once, one hangs up without a word; so does a probe of the port.
+                boolean wordless = !connection.greeted() && reason.equals(LinkConnection.HUNG_UP);
+                (wordless || reason.contains(Peer.CROSSED) ? LOG.atDebug() : LOG.atWarn())
                         .log("a caller was sent away: {}", reason);
             }
         }
