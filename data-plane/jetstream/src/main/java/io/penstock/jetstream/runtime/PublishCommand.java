@@ -58,7 +58,7 @@ final class PublishCommand implements Incoming {
         out.u8(RecordType.PUBLISH.code()).varint(stream.id()).latin(subject).varint(headers);
         int headersAt = out.reserve(headers);
         int payloadAt = out.reserve(payload);
-        byte[] record = out.length() == out.array().length ? out.array() : out.toBytes();
+        byte[] record = out.array();
         if (headers > 0) {
             message.copyHeaders(record, headersAt);
         }
