@@ -4,41 +4,11 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
-/**
- * A short session of clients for the training run: what the first clients of a server do. Waits for the ports file,
- * then publishes, subscribes and uses a stream. Run from its source by train.sh.
- */
-public final class TrainingClient {
+/** Short sessions for the training runs: what the first clients of a server do. */
+final class TrainingClient {
     private static final int ROUNDS = 2_000;
-
-    public static void main(String[] arguments) throws Exception {
-        Path ports = Path.of(arguments[0], "nats-server_" + arguments[1] + ".ports");
-        long deadline = System.nanoTime() + 60_000_000_000L;
-        while (!Files.exists(ports)) {
-            boolean running = ProcessHandle.of(Long.parseLong(arguments[1])).map(ProcessHandle::isAlive).orElse(false);
-            if (!running || System.nanoTime() > deadline) {
-                throw new IllegalStateException("the server does not start: no " + ports);
-            }
-            Thread.onSpinWait();
-        }
-        String listeners = Files.readString(ports);
-        core(port(listeners, "nats"));
-        jetStream(port(listeners, "nats"));
-        System.out.println("training session done");
-    }
-
-    private static int port(String listeners, String scheme) {
-        Matcher matcher = Pattern.compile(scheme + "://[^:]+:(\\d+)").matcher(listeners);
-        if (!matcher.find()) {
-            throw new IllegalStateException("no " + scheme + " listener in " + listeners);
-        }
-        return Integer.parseInt(matcher.group(1));
-    }
+    private static final int PATIENCE_MILLIS = 5_000;
 
     /** One connection; {@code expect} reads until a text has come. */
     private static final class Client implements AutoCloseable {
@@ -49,7 +19,7 @@ public final class TrainingClient {
 
         Client(int port) throws IOException {
             socket = new Socket(InetAddress.getLoopbackAddress(), port);
-            socket.setSoTimeout(20_000);
+            socket.setSoTimeout(PATIENCE_MILLIS);
             socket.setTcpNoDelay(true);
             in = socket.getInputStream();
             out = socket.getOutputStream();
@@ -59,7 +29,8 @@ public final class TrainingClient {
             out.write(text.getBytes(StandardCharsets.ISO_8859_1));
         }
 
-        void expect(String text) throws IOException {
+        /** Answers what came before the text. */
+        String expect(String text) throws IOException {
             byte[] buffer = new byte[65_536];
             int at;
             while ((at = received.indexOf(text)) < 0) {
@@ -69,7 +40,9 @@ public final class TrainingClient {
                 }
                 received.append(new String(buffer, 0, count, StandardCharsets.ISO_8859_1));
             }
+            String before = received.substring(0, at);
             received.delete(0, at + text.length());
+            return before;
         }
 
         void connect(String more) throws IOException {
@@ -86,7 +59,7 @@ public final class TrainingClient {
     }
 
     /** Publishes to itself and to others, enough for the routing code to be profiled. */
-    private static void core(int port) throws IOException {
+    static void core(int port) throws IOException {
         try (Client subscriber = new Client(port);
                 Client publisher = new Client(port)) {
             subscriber.connect(",\"user\":\"a\",\"pass\":\"a\"");
@@ -111,7 +84,7 @@ public final class TrainingClient {
             }
             publisher.send(batch + "PUB nobody reply 0\r\n\r\nPUB bar 4\r\nlast\r\nPING\r\n");
             publisher.expect("PONG");
-            reader.join(20_000);
+            reader.join(PATIENCE_MILLIS);
             subscriber.send("UNSUB 1\r\nUNSUB 2 5\r\nPING\r\n");
             subscriber.expect("PONG");
         } catch (InterruptedException e) {
@@ -119,14 +92,16 @@ public final class TrainingClient {
         }
     }
 
-    private static void jetStream(int port) throws IOException {
+    /** Uses a stream, which may be there already. */
+    static void jetStream(int port, int replicas) throws IOException {
         try (Client client = new Client(port)) {
             client.connect("");
             client.send("SUB _INBOX.t.> 1\r\nPING\r\n");
             client.expect("PONG");
             request(client, "$JS.API.INFO", "");
             request(client, "$JS.API.STREAM.CREATE.T",
-                    "{\"name\":\"T\",\"subjects\":[\"t.>\"],\"storage\":\"file\",\"retention\":\"limits\",\"num_replicas\":1,"
+                    "{\"name\":\"T\",\"subjects\":[\"t.>\"],\"storage\":\"file\",\"retention\":\"limits\","
+                            + "\"num_replicas\":" + replicas + ","
                             + "\"max_msgs\":-1,\"max_bytes\":-1,\"max_age\":0,\"discard\":\"old\",\"allow_direct\":true}");
             for (int i = 0; i < 200; i++) {
                 request(client, "t." + i % 4, "hello");
@@ -146,7 +121,19 @@ public final class TrainingClient {
         client.send("PUB " + subject + " _INBOX.t.r " + body.length() + "\r\n" + body + "\r\n");
         client.expect("MSG _INBOX.t.r");
         client.send("PING\r\n");
-        client.expect("PONG");
+        String answer = client.expect("PONG");
+        if (answer.contains("NATS/1.0 503") || answer.contains("\"error\"")) {
+            throw new IOException(subject + " is answered" + answer);
+        }
+    }
+
+    /** Lets another node lead the stream. */
+    static void stepDown(int port) throws IOException {
+        try (Client client = new Client(port)) {
+            client.connect("");
+            client.send("SUB _INBOX.t.> 1\r\n");
+            request(client, "$JS.API.STREAM.LEADER.STEPDOWN.T", "");
+        }
     }
 
     private TrainingClient() {}

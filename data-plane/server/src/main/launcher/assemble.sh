@@ -1,9 +1,9 @@
 #!/bin/sh
-# Puts the distribution together: one jar of all, native libraries, the launcher, and an AOT cache from a training run.
+# Puts the distribution together: one jar of all, native libraries, the launcher, and AOT caches from training runs.
 #
 #   assemble.sh TARGET JAR JAVA_HOME
 #
-# PENSTOCK_AOT=off leaves the cache out; the server then only starts more slowly.
+# PENSTOCK_AOT=off leaves the caches out; the server then only starts more slowly.
 set -eu
 target=$1 jar=$2 java_home=$3
 here=$(cd "$(dirname "$0")" && pwd)
@@ -27,10 +27,20 @@ sed -e "s|@NAME@|$name|g" -e "s|@JVM_FLAGS@|$jvm_flags|" "$here/launcher.sh" >"$
 chmod +x "$dist/nats-server.new"
 mv "$dist/nats-server.new" "$dist/nats-server"
 
-if [ "${PENSTOCK_AOT:-on}" = on ] && [ ! -e "$lib/$name.aot" ]; then
-    sh "$here/train.sh" "$dist" "$lib/$name.aot" "$java_home" "$here" || {
-        echo "training of the AOT cache failed; the server starts without it" >&2
+train() {
+    [ ! -e "$lib/$name.$1.aot" ] || return 0
+    work=$(mktemp -d)
+    JAVA_HOME=$java_home timeout 300 "$java_home/bin/java" -XX:TieredStopAtLevel=1 "$here/Training.java" \
+        "$1" "$dist/nats-server" "$lib/$name.$1.aot" "$work" >"$work/log" 2>&1 || {
+        cat "$work/log" >&2
+        echo "training of the AOT cache '$1' failed; the server starts without it" >&2
     }
+    rm -rf "$work"
+}
+if [ "${PENSTOCK_AOT:-on}" = on ]; then
+    train alone &
+    train cluster
+    wait
 fi
 # A server that runs keeps the files it has open; new ones start from the new.
 for old in "$lib"/*.jar "$lib"/*.aot; do

@@ -46,10 +46,38 @@ find_java() {
 }
 find_java
 
+# Whether the arguments look like those of a node of a cluster. A wrong guess only makes the start slower.
+clustered() {
+    while [ $# -gt 0 ]; do
+        case $1 in
+            -cluster* | --cluster*) return 0 ;;
+            -c | --c | -config | --config) has_cluster "${2-}" && return 0 ;;
+            -c=* | --c=* | -config=* | --config=*) has_cluster "${1#*=}" && return 0 ;;
+        esac
+        shift
+    done
+    return 1
+}
+# Regular files only: a pipe can be read once. The first 500 lines only: a shell reads slowly.
+has_cluster() {
+    [ -f "$1" ] && [ -r "$1" ] || return 1
+    lines=0
+    while [ $((lines += 1)) -le 500 ] && { read -r key value || [ -n "$key" ]; }; do
+        case $key in
+            cluster | cluster[:={]* | '"cluster"'*) return 0 ;;
+        esac
+    done <"$1"
+    return 1
+}
+cache=$home/lib/@NAME@.alone.aot
+if clustered "$@"; then
+    cache=$home/lib/@NAME@.cluster.aot
+fi
+
 set -- -cp "$home/lib/@NAME@.jar" -Djava.library.path="$home/lib/native" io.penstock.server.Main "$@"
 # The cache belongs to exactly this jar and JDK; without a fitting one the server only starts more slowly.
-if [ -r "$home/lib/@NAME@.aot" ]; then
-    set -- -XX:AOTCache="$home/lib/@NAME@.aot" -Xlog:aot=off -Xlog:cds=off "$@"
+if [ -r "$cache" ]; then
+    set -- -XX:AOTCache="$cache" -Xlog:aot=off -Xlog:cds=off "$@"
 fi
 # Under nohup, or as a background job of a script, HUP and INT (bits 1 and 2) come ignored, and a JVM leaves them so.
 heed=

@@ -1,0 +1,137 @@
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Trains an AOT cache: {@code Training alone|cluster SERVER CACHE WORK_FOLDER}. Runs the server with a short session of
+ * clients, so that what a start and a first client need is loaded and linked in the cache. Every class in it
+ * costs each start a little, so a node alone has a narrow cache, without monitoring, and a node of a cluster another.
+ */
+public final class Training {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
+    /** Profiles of so short a session keep the compilers busy at the start, and mislead them about a node under load. */
+    private static final String WITHOUT_PROFILES = " -XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining";
+
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    private final Path server;
+    private final Path work;
+
+    private Training(Path server, Path work) {
+        this.server = server;
+        this.work = work;
+    }
+
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        Runtime.getRuntime().addShutdownHook(new Thread(
+                () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
+        Training training = new Training(Path.of(arguments[1]), Path.of(arguments[3]));
+        Path written = training.work.resolve("new.aot");
+        String recording = "-XX:AOTCacheOutput=" + written;
+        switch (arguments[0]) {
+            case "alone" -> training.alone(recording);
+            case "cluster" -> training.cluster(recording + WITHOUT_PROFILES);
+            default -> throw new IllegalArgumentException("alone or cluster, not " + arguments[0]);
+        }
+        // In two steps: a server that starts meanwhile must not find half a cache.
+        Path fresh = Files.move(written, Path.of(arguments[2] + ".new"), StandardCopyOption.REPLACE_EXISTING);
+        Files.move(fresh, Path.of(arguments[2]), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private void alone(String recording) throws IOException, InterruptedException {
+        int port = freePort();
+        Process trainee = start("alone", port, "", recording);
+        untilItWorks(trainee, () -> TrainingClient.core(port));
+        untilItWorks(trainee, () -> TrainingClient.jetStream(port, 1));
+        stop(trainee);
+    }
+
+    /** One of two nodes, which both follows and leads a stream. */
+    private void cluster(String recording) throws IOException, InterruptedException {
+        int port = freePort();
+        int monitor = freePort();
+        int route = freePort();
+        int otherRoute = freePort();
+        String cluster = """
+                cluster {
+                    name: training
+                    listen: "127.0.0.1:%d"
+                    routes: ["nats-route://127.0.0.1:%d", "nats-route://127.0.0.1:%d"]
+                }
+                """;
+        start("other", -1, cluster.formatted(otherRoute, route, otherRoute), "-XX:TieredStopAtLevel=1");
+        String watched = cluster.formatted(route, route, otherRoute) + "http: \"127.0.0.1:" + monitor + "\"\n";
+        Process trainee = start("member", port, watched, recording);
+        untilItWorks(trainee, () -> get(monitor, "/healthz"));
+        untilItWorks(trainee, () -> get(monitor, "/varz"));
+        untilItWorks(trainee, () -> TrainingClient.core(port));
+        untilItWorks(trainee, () -> TrainingClient.jetStream(port, 2));
+        untilItWorks(trainee, () -> TrainingClient.stepDown(port));
+        untilItWorks(trainee, () -> TrainingClient.jetStream(port, 2));
+        stop(trainee);
+    }
+
+    private Process start(String name, int port, String more, String jvmOptions) throws IOException {
+        Path configuration = Files.writeString(work.resolve(name + ".conf"), """
+                listen: "127.0.0.1:%d"
+                server_name: %s
+                ports_file_dir: "%s"
+                jetstream { store_dir: "%s", max_mem: 64MB, max_file: 64MB }
+                accounts {
+                    A { users: [ {user: a, password: a} ], jetstream: enabled }
+                    $SYS { users: [ {user: s, password: s} ] }
+                }
+                no_auth_user: a
+                %s""".formatted(port, name, work, work.resolve(name), more));
+        ProcessBuilder builder = new ProcessBuilder(server.toString(), "-c", configuration.toString()).inheritIO();
+        builder.environment().put("PENSTOCK_JAVA_OPTS", jvmOptions);
+        return builder.start();
+    }
+
+    /** The JVM writes the cache on its way out. */
+    private static void stop(Process trainee) throws IOException, InterruptedException {
+        trainee.destroy();
+        if (!trainee.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+            throw new IOException("the server does not end");
+        }
+    }
+
+    /** A server that starts, or a group that elects, is not ready at once. */
+    private static void untilItWorks(Process trainee, Step step) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        while (true) {
+            try {
+                step.run();
+                return;
+            } catch (IOException e) {
+                if (!trainee.isAlive() || System.nanoTime() - deadline > 0) {
+                    throw e;
+                }
+                Thread.sleep(PAUSE);
+            }
+        }
+    }
+
+    private static void get(int port, String page) throws IOException {
+        try (InputStream in = URI.create("http://127.0.0.1:" + port + page).toURL().openStream()) {
+            in.readAllBytes();
+        }
+    }
+
+    private static int freePort() throws IOException {
+        try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return socket.getLocalPort();
+        }
+    }
+}
