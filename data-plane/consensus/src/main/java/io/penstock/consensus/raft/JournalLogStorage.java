@@ -22,8 +22,7 @@ final class JournalLogStorage implements LogStorage {
     /** Guarded by readLock. */
     private JournalReader reader;
 
-    /** The last entry appended, whose term the engine looks up for each append; null when it was cut off. */
-    private volatile LogEntry newest;
+    private final RecentEntries newest = new RecentEntries();
 
     JournalLogStorage(JournalGroup log, DiskPatience disk, MemberLog members) {
         this.log = log;
@@ -75,8 +74,8 @@ final class JournalLogStorage implements LogStorage {
 
     @Override
     public LogEntry getEntry(long index) {
-        LogEntry recent = newest;
-        if (recent != null && recent.getId().getIndex() == index && index >= log.firstIndex()) {
+        LogEntry recent = newest.find(index);
+        if (recent != null && index >= log.firstIndex()) {
             return recent;
         }
         JournalEntry stored;
@@ -117,7 +116,11 @@ final class JournalLogStorage implements LogStorage {
             // Whatever sync_interval says: who lost the end of its log must still know whom to ask for it.
             done = disk.write(log::force);
         }
-        newest = done ? entries.getLast() : null;
+        if (done) {
+            entries.forEach(newest::add);
+        } else {
+            newest.clear();
+        }
         return done ? entries.size() : 0;
     }
 
@@ -138,14 +141,14 @@ final class JournalLogStorage implements LogStorage {
 
     @Override
     public boolean truncateSuffix(long lastIndexKept) {
-        newest = null;
+        newest.clear();
         members.truncateSuffix(lastIndexKept);
         return disk.write(() -> log.truncateSuffix(lastIndexKept));
     }
 
     @Override
     public boolean reset(long nextLogIndex) {
-        newest = null;
+        newest.clear();
         return disk.write(() -> log.reset(nextLogIndex));
     }
 }
