@@ -40,6 +40,9 @@ final class ChaosRun {
     RunReport run(Workload.Kind kind, Fault fault, long seed) throws Exception {
         Random random = new Random(seed);
         Violations violations = new Violations();
+        // A run with a part of its load missing shows less than it says. Runs of one process come one after the other.
+        Thread.setDefaultUncaughtExceptionHandler(
+                (thread, failure) -> violations.add("rig", thread.getName() + " ended early: " + failure));
         try (ChaosCluster cluster = new ChaosCluster(3, folder, executable, jetStream)) {
             cluster.start();
             if (cluster.awaitHealthy(START) == null) {

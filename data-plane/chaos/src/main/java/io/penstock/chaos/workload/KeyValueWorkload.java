@@ -95,12 +95,16 @@ final class KeyValueWorkload implements Workload {
     private void work(int number) {
         Random random = new Random(seed + number);
         try (Client client = cluster.connect("app")) {
-            Connection connection = client.nats();
-            KeyValue bucket = connection.keyValue(
-                    BUCKET, KeyValueOptions.builder().jsRequestTimeout(PATIENCE).build());
+            KeyValueOptions options =
+                    KeyValueOptions.builder().jsRequestTimeout(PATIENCE).build();
+            KeyValue bucket = null;
             for (int n = 0; !stopping.get(); n++) {
                 String key = "k" + random.nextInt(KEYS);
                 try {
+                    if (bucket == null) {
+                        // A request like any other: it may have no answer in time.
+                        bucket = client.nats().keyValue(BUCKET, options);
+                    }
                     update(bucket, key, "c" + number + "-" + n);
                 } catch (IOException | JetStreamApiException | IllegalStateException e) {
                     // Somebody was quicker, or the outcome is unknown.
@@ -108,8 +112,6 @@ final class KeyValueWorkload implements Workload {
                 }
                 LockSupport.parkNanos(PAUSE_NANOS);
             }
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
         }
     }
 
