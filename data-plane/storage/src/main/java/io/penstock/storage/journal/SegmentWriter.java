@@ -21,6 +21,11 @@ final class SegmentWriter {
     static final byte[] FORMAT = "penstock journal 1".getBytes(StandardCharsets.US_ASCII);
     private static final int BUFFER_BYTES = 1 << 20;
 
+    /** What the operating system reads from the disk before it lets a part of it be written. */
+    private static final int PAGE_BYTES = 4 << 10;
+
+    private static final byte[] ZEROS = new byte[PAGE_BYTES];
+
     /** The next segment is prepared once this part of the present one is full. */
     private static final int PREPARE_PART = 4;
 
@@ -43,6 +48,9 @@ final class SegmentWriter {
     private long synced;
 
     private long batchStart;
+
+    /** Up to where the current segment has blocks from its time as a spare; 0 for a file that grows. */
+    private long reused;
 
     SegmentWriter(Disk disk, Path directory, JournalOptions options, Segment current, ArrayDeque<Path> spares) {
         this.disk = disk;
@@ -102,8 +110,9 @@ final class SegmentWriter {
 
     /** Hands everything to the operating system. */
     void flush() throws IOException {
+        int length = buffer.position();
+        fillPage();
         buffer.flip();
-        int length = buffer.limit();
         try {
             current.file.writeFully(buffer, written);
         } finally {
@@ -111,6 +120,18 @@ final class SegmentWriter {
         }
         written += length;
         current.end = written;
+    }
+
+    /**
+     * Lets a write into a spare end where a page ends. A page that is begun and not in memory any more would be read from the
+     * disk first, with everybody waiting. The next frames overwrite the zeros.
+     */
+    private void fillPage() {
+        int rest = Math.floorMod(-position(), PAGE_BYTES);
+        long pageEnd = position() + rest;
+        if (pageEnd - PAGE_BYTES >= written && pageEnd <= reused && rest <= buffer.remaining()) {
+            buffer.put(ZEROS, 0, rest);
+        }
     }
 
     void force() throws IOException {
@@ -122,6 +143,7 @@ final class SegmentWriter {
     void rollback() throws IOException {
         buffer.clear();
         written = batchStart;
+        reused = 0;
         if (current == null) {
             return;
         }
@@ -152,6 +174,7 @@ final class SegmentWriter {
         written = 0;
         synced = 0;
         try {
+            reused = spare == null || !disk.reusesSpace() ? 0 : file.size();
             long beforeEnd = before == null ? 0 : before.end;
             put(Append.control(Kind.OPEN, Frame.NO_GROUP, beforeEnd, before == null ? 0 : before.number, FORMAT, null));
             for (GroupState group : groups) {
@@ -168,6 +191,7 @@ final class SegmentWriter {
         } catch (IOException e) {
             buffer.clear();
             current = before;
+            reused = 0;
             written = beforeWritten;
             synced = beforeSynced;
             file.close();
@@ -208,6 +232,7 @@ final class SegmentWriter {
 
     /** Cuts what a recycled file still holds of its former life, which spares the next start looking through it. */
     void trim() throws IOException {
+        reused = 0;
         current.file.truncate(written);
     }
 

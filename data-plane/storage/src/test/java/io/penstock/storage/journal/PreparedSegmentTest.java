@@ -7,6 +7,7 @@ import io.penstock.storage.disk.Disk;
 import io.penstock.storage.disk.TestingDisk;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.locks.LockSupport;
@@ -83,6 +84,35 @@ class PreparedSegmentTest {
         assertThat(prepared(disk)).isEmpty();
         try (Journal journal = open(disk)) {
             assertHolds(journal, journal.group(0).lastIndex());
+        }
+    }
+
+    @Test
+    void writesWholePagesIntoASegmentThatIsUsedAgain() {
+        int page = SEGMENT / 2;
+        TestingDisk disk = new TestingDisk();
+        JournalOptions unprepared = JournalOptions.DEFAULT.withSegmentBytes(SEGMENT);
+        try (Journal journal = Journal.open(disk, DIRECTORY, unprepared, metrics)) {
+            append(journal, 30);
+            journal.group(0).truncatePrefix(30);
+            append(journal, 1);
+            await(() -> disk.exists(DIRECTORY.resolve(Segment.spareName(1))));
+            Path third = DIRECTORY.resolve(Segment.name(3));
+            while (!disk.exists(third)) {
+                append(journal, 1);
+            }
+
+            byte[] bytes = disk.bytes(third);
+            assertThat(Arrays.copyOfRange(bytes, page / 2, page)).containsOnly(0);
+            assertThat(Arrays.copyOfRange(bytes, page, page + LENGTH))
+                    .as("what it held before")
+                    .isNotEqualTo(new byte[LENGTH]);
+            long last = journal.group(0).lastIndex();
+            try (Journal again = open(disk.forcedOnly())) {
+                assertThat(again.group(0).lastIndex()).isEqualTo(last);
+                assertThat(again.group(0).reader().read(last).payload())
+                        .isEqualTo(entry(last).payload());
+            }
         }
     }
 
