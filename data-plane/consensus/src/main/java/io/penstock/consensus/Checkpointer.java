@@ -80,7 +80,7 @@ public final class Checkpointer implements AutoCloseable {
         this.journalBytes = journalBytes;
         this.stores = stores;
         this.policy = policy;
-        this.lastRoundNanos = loop.now();
+        this.lastRoundNanos = loop.steady();
         this.writer = Executors.newSingleThreadExecutor(task -> {
             Thread thread = new Thread(task, "checkpointer");
             thread.setDaemon(true);
@@ -121,7 +121,7 @@ public final class Checkpointer implements AutoCloseable {
         long written = journalBytes.getAsLong() - lastRoundBytes;
         loop.schedule(written > 0 ? LOOK_SOON_NANOS : LOOK_NANOS, this::look);
         boolean bytes = written >= policy.journalBytes();
-        boolean time = loop.now() - lastRoundNanos >= policy.intervalNanos();
+        boolean time = loop.steady() - lastRoundNanos >= policy.intervalNanos();
         if (bytes || time) {
             begin();
         }
@@ -147,12 +147,12 @@ public final class Checkpointer implements AutoCloseable {
     private void begun(long index) {
         beginning = false;
         if (index < 0 || closed) {
-            lastRoundNanos = loop.now();
+            lastRoundNanos = loop.steady();
             refuseWaiting();
             return;
         }
         roundStart = index;
-        lastRoundNanos = loop.now();
+        lastRoundNanos = loop.steady();
         lastRoundBytes = journalBytes.getAsLong();
         servedByRound = List.copyOf(waiting);
         waiting.clear();

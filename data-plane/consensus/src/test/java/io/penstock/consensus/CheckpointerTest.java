@@ -14,6 +14,8 @@ import io.penstock.storage.store.StoreOptions;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +36,7 @@ class CheckpointerTest {
 
     /** A node with some streams, each entry a message to one of them. */
     private final class Node implements AutoCloseable, ReplicatedLog.StateMachine {
-        private final ThreadedGroupLoop loop = new ThreadedGroupLoop("loop", Clock.systemUTC());
+        private final ThreadedGroupLoop loop;
         private final Journal journal;
         private final StoreDirectory directory;
         private final SoloLog log;
@@ -47,6 +49,11 @@ class CheckpointerTest {
         private boolean dead;
 
         Node(TestingDisk disk) {
+            this(disk, Clock.systemUTC(), new CheckpointPolicy(20_000, 3_600_000_000_000L));
+        }
+
+        Node(TestingDisk disk, Clock wall, CheckpointPolicy policy) {
+            loop = new ThreadedGroupLoop("loop", wall);
             journal = Journal.open(
                     disk, Path.of("/store/journal"), JournalOptions.DEFAULT.withSegmentBytes(8192), metrics);
             directory = StoreDirectory.open(disk, Path.of("/store/jetstream"), SMALL_STORES, metrics);
@@ -57,8 +64,7 @@ class CheckpointerTest {
                 most = Math.max(most, stream.checkpointIndex());
             }
             log = new SoloLog(journal.group(0), loop, "n1", most);
-            checkpointer = new Checkpointer(
-                    loop, log, journal::writtenBytes, directory, new CheckpointPolicy(20_000, 3_600_000_000_000L));
+            checkpointer = new Checkpointer(loop, log, journal::writtenBytes, directory, policy);
             onLoop(() -> {
                 parts.values().forEach(checkpointer::add);
                 // From the log's beginning: a stream made during the last round has no checkpoint yet.
@@ -249,5 +255,17 @@ class CheckpointerTest {
         }
         assertThat(replays).isPositive();
         assertThat(metrics.damagedCount()).isZero();
+    }
+
+    @Test
+    void keepsItsIntervalWhateverTheWallClockSays() {
+        Clock standing = Clock.fixed(Instant.EPOCH, ZoneOffset.UTC);
+        try (Node node = new Node(new TestingDisk(), standing, new CheckpointPolicy(Long.MAX_VALUE, 1_000_000))) {
+            node.await(() -> node.log.role() == ReplicatedLog.Role.LEADER);
+            byte[] entry = entry(1);
+            node.loop.execute(() -> node.log.propose(1, entry, entry.length, null));
+
+            node.await(() -> node.parts.values().stream().anyMatch(part -> part.checkpointIndex() > 0));
+        }
     }
 }
