@@ -50,7 +50,7 @@ final class InterestWorkload implements Workload {
                     .name(STREAM)
                     .subjects("interest.>")
                     .retentionPolicy(RetentionPolicy.Interest)
-                    .duplicateWindow(Duration.ofMinutes(10))
+                    .duplicateWindow(Workload.DUPLICATE_WINDOW)
                     .replicas(cluster.nodes().size())
                     .build());
             for (String durable : workers.keySet()) {

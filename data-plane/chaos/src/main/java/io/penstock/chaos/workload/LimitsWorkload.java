@@ -8,7 +8,6 @@ import io.penstock.chaos.host.ChaosCluster;
 import io.penstock.chaos.host.ChaosNode;
 import io.penstock.chaos.host.Client;
 import io.penstock.chaos.workload.Stored.Entry;
-import java.time.Duration;
 import java.util.List;
 
 /** W1. */
@@ -36,7 +35,7 @@ final class LimitsWorkload implements Workload {
                             .subjects("limits.>")
                             .storageType(StorageType.File)
                             .retentionPolicy(RetentionPolicy.Limits)
-                            .duplicateWindow(Duration.ofMinutes(10))
+                            .duplicateWindow(Workload.DUPLICATE_WINDOW)
                             .replicas(cluster.nodes().size())
                             .build());
         }

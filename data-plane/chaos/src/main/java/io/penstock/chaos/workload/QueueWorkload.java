@@ -44,7 +44,7 @@ final class QueueWorkload implements Workload {
                     .name(STREAM)
                     .subjects("queue.>")
                     .retentionPolicy(RetentionPolicy.WorkQueue)
-                    .duplicateWindow(Duration.ofMinutes(10))
+                    .duplicateWindow(Workload.DUPLICATE_WINDOW)
                     .replicas(cluster.nodes().size())
                     .build());
             management.addOrUpdateConsumer(STREAM, Worker.consumer(DURABLE));

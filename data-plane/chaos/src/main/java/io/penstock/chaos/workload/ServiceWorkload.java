@@ -96,7 +96,7 @@ public final class ServiceWorkload {
             management.addStream(StreamConfiguration.builder()
                     .name(STREAM)
                     .subjects("service.>")
-                    .duplicateWindow(Duration.ofMinutes(10))
+                    .duplicateWindow(Workload.DUPLICATE_WINDOW)
                     .replicas(cluster.nodes().size())
                     .build());
             management.addOrUpdateConsumer(STREAM, Worker.consumer(DURABLE));

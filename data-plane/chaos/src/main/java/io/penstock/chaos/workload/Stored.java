@@ -3,6 +3,7 @@ package io.penstock.chaos.workload;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
 import io.nats.client.JetStreamManagement;
+import io.nats.client.JetStreamOptions;
 import io.nats.client.JetStreamSubscription;
 import io.nats.client.Message;
 import io.nats.client.PushSubscribeOptions;
@@ -20,6 +21,10 @@ final class Stored {
     private static final Duration STEP = Duration.ofSeconds(5);
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
+    /** A node that has just started answers slowly on a busy machine. Nothing is asked twice: a lost request is a finding. */
+    private static final JetStreamOptions PATIENT =
+            JetStreamOptions.builder().requestTimeout(Duration.ofSeconds(10)).build();
+
     /** A message as it stands in the stream. */
     record Entry(long sequence, String subject, String value) {}
 
@@ -29,13 +34,13 @@ final class Stored {
     static List<Entry> read(Connection connection, String stream)
             throws IOException, JetStreamApiException, InterruptedException {
         List<Entry> entries = new ArrayList<>();
-        StreamInfo info = connection.jetStreamManagement().getStreamInfo(stream);
+        StreamInfo info = connection.jetStreamManagement(PATIENT).getStreamInfo(stream);
         long last = info.getStreamState().getLastSequence();
         if (info.getStreamState().getMsgCount() == 0) {
             return entries;
         }
         JetStreamSubscription subscription = connection
-                .jetStream()
+                .jetStream(PATIENT)
                 .subscribe(
                         ">",
                         PushSubscribeOptions.builder().stream(stream)

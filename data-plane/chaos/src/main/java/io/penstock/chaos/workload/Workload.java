@@ -1,10 +1,14 @@
 package io.penstock.chaos.workload;
 
 import io.penstock.chaos.host.ChaosCluster;
+import java.time.Duration;
 import java.util.Random;
 
 /** Clients at work, and the check of what they saw. */
 public interface Workload {
+    /** The window goes by the wall clock, which F13 sets an hour back and an hour ahead: no id may leave it in a run. */
+    Duration DUPLICATE_WINDOW = Duration.ofHours(3);
+
     /** Makes the streams; the cluster is whole. */
     void prepare() throws Exception;
 
