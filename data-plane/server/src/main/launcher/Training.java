@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Trains an AOT cache: {@code Training alone|cluster SERVER CACHE WORK_FOLDER}. Runs the server with a short session of
@@ -102,7 +101,7 @@ public final class Training {
     /** The JVM writes the cache on its way out. */
     private static void stop(Process trainee) throws IOException, InterruptedException {
         trainee.destroy();
-        if (!trainee.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+        if (!trainee.waitFor(PATIENCE)) {
             throw new IOException("the server does not end");
         }
     }
@@ -115,10 +114,9 @@ public final class Training {
                 step.run();
                 return;
             } catch (IOException e) {
-                if (!trainee.isAlive() || System.nanoTime() - deadline > 0) {
+                if (trainee.waitFor(PAUSE) || System.nanoTime() - deadline > 0) {
                     throw e;
                 }
-                Thread.sleep(PAUSE);
             }
         }
     }
