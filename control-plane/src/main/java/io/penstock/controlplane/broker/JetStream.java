@@ -124,6 +124,22 @@ public class JetStream {
     }
 
     public JsonNode stream(String accountId, String stream) {
+        return stream(accountId, stream, null);
+    }
+
+    /** What the stream's leader says; 503 without one, since nothing may be decided by what a lone replica remembers. */
+    public JsonNode stream(String accountId, String stream, JsonNode query) {
+        JsonNode info = call(accountId, "STREAM.INFO." + stream, query);
+        if (info.path("cluster").has("raft_group")
+                && info.at("/cluster/leader").asText().isEmpty()) {
+            throw ProblemException.of(
+                    ErrorCode.UNAVAILABLE, "The stream has no quorum. Try again when more of its replicas are back.");
+        }
+        return info;
+    }
+
+    /** To be shown only: without a quorum it is what a replica that is left knows, and names no leader. */
+    public JsonNode streamAsKnown(String accountId, String stream) {
         return call(accountId, "STREAM.INFO." + stream, null);
     }
 
@@ -134,8 +150,7 @@ public class JetStream {
     private Map<String, Long> subjects(String accountId, String stream, String filter, int offset) {
         ObjectNode query =
                 json.createObjectNode().put("subjects_filter", filter).put("offset", offset);
-        JsonNode counts =
-                call(accountId, "STREAM.INFO." + stream, query).path("state").path("subjects");
+        JsonNode counts = stream(accountId, stream, query).path("state").path("subjects");
         Map<String, Long> out = new java.util.TreeMap<>();
         counts.properties()
                 .forEach(entry -> out.put(entry.getKey(), entry.getValue().asLong()));

@@ -73,7 +73,7 @@ public class Purges {
         if (form.seq() != null) {
             query.put("deleted_details", true);
         }
-        JsonNode state = jetStream.call(account, "STREAM.INFO." + stream, query).path("state");
+        JsonNode state = jetStream.stream(account, stream, query).path("state");
         if (form.subject() != null) {
             if (form.seq() != null) {
                 return new WouldPurge(null, null);

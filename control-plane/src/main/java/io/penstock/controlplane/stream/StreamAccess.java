@@ -17,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
@@ -66,10 +67,19 @@ public class StreamAccess {
 
     /** The stream, 410 when it is deleted and can be restored. */
     public Found find(String account, String stream, Permission permission) {
+        return find(account, stream, permission, jetStream::stream);
+    }
+
+    /** As {@link #find}, also when the stream has no quorum: its page then shows which replicas are missing. */
+    Found show(String account, String stream) {
+        return find(account, stream, Permission.STREAMS_READ, jetStream::streamAsKnown);
+    }
+
+    private Found find(String account, String stream, Permission permission, BiFunction<String, String, JsonNode> ask) {
         String name = checked(stream);
         Optional<StreamRecord> record =
                 access.require(account, permission, (scope, row) -> records.find(account, name));
-        JsonNode info = jetStream.stream(account, name);
+        JsonNode info = ask.apply(account, name);
         record.filter(one -> one.deleted(info)).ifPresent(one -> {
             throw gone(one);
         });

@@ -114,7 +114,7 @@ public class StreamResource {
     @Requires(Permission.STREAMS_READ)
     @Path("/{stream}")
     public Response get(@PathParam("account") String account, @PathParam("stream") String stream) {
-        return answer(access.find(account, stream, Permission.STREAMS_READ));
+        return answer(access.show(account, stream));
     }
 
     @PATCH

@@ -61,17 +61,26 @@ class ClusterTest {
     }
 
     @Test
-    void answersNothingWithoutAMajorityAndGoesOnWithOne() {
+    void onlyShowsWhoIsMissingWithoutAMajorityAndGoesOnWithOne() {
         TestingMembers cluster = new TestingMembers(4, 3, 3, "az:");
         cluster.awaitGroups(3);
-        cluster.create("S", 3, "");
+        String group = cluster.create("S", 3, "").at("/cluster/raft_group").asText();
         cluster.nodes.run(12 * SECOND);
+        // A simulated follower does not forget its leader by itself; a leader steps down.
+        cluster.nodes.moveLeader(group, "n3");
+        cluster.nodes.run(SECOND);
         cluster.crash("n1", true);
         cluster.crash("n2", false);
         cluster.nodes.run(15 * SECOND);
         assertThat(cluster.publish("S.1", "x", "1")).isNull();
         assertThat(error(cluster.api("STREAM.NAMES", ""))).isEqualTo(10008);
-        assertThat(error(cluster.api("STREAM.INFO.S", ""))).isEqualTo(10008);
+        assertThat(error(cluster.api("STREAM.MSG.GET.S", "{\"seq\":1}"))).isEqualTo(10008);
+        JsonNode left = cluster.api("STREAM.INFO.S", "").path("cluster");
+        assertThat(left.has("leader")).isFalse();
+        assertThat(left.path("replicas").valueStream())
+                .filteredOn(replica -> replica.path("offline").asBoolean())
+                .extracting(replica -> replica.path("name").asText())
+                .containsExactly("n1", "n2");
         cluster.restart("n1");
         cluster.nodes.runUntil(() -> cluster.publish("S.1", "x", "1") != null, 60 * SECOND);
         JsonNode info = cluster.api("STREAM.INFO.S", "");

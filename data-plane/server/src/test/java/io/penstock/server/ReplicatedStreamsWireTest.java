@@ -72,7 +72,13 @@ class ReplicatedStreamsWireTest {
         nodes.kill(1);
         Awaitility.await("no leader")
                 .atMost(TestingNodes.PATIENCE)
-                .until(() -> nodes.leader(2, "L").isEmpty());
+                .until(() -> nodes.info(2, "L").path("cluster"), left -> left.has("raft_group") && !left.has("leader"));
+        nodes.awaitShown(2, List.of("n0, outdated, OFFLINE", "n1, outdated, OFFLINE"), "stream", "info", "L");
+        try (TestingNode.Client stranger = nodes.node(2).connect(",\"user\":\"b\",\"pass\":\"b\"")) {
+            assertThat(stranger.request("$JS.API.STREAM.INFO.L", ""))
+                    .contains("10008")
+                    .doesNotContain("raft_group");
+        }
         nodes.assertRefused(Duration.ofSeconds(2), "L.1", 2);
         nodes.start(0);
         nodes.awaitAcknowledged("two go on", 2, "L.1", "two");
@@ -86,6 +92,26 @@ class ReplicatedStreamsWireTest {
         nodes.start(1);
         nodes.awaitWhole(2, "L", 3);
         nodes.awaitShown(0, List.of("one"), "stream", "get", "L", "1");
+    }
+
+    @Test
+    void raftzOfALeaderShowsItsGroupItsVoteAndItsPeers() {
+        create("RAFTZ");
+        Awaitility.await("the leader's page").atMost(TestingNodes.PATIENCE).untilAsserted(() -> {
+            String name =
+                    nodes.info(0, "RAFTZ").path("cluster").path("raft_group").asText();
+            int leader = Integer.parseInt(nodes.awaitLeader(0, "RAFTZ").substring(1));
+            JsonNode group = JSON.readTree(
+                            nodes.node(leader).get("raftz?group=" + name).body())
+                    .findPath(name);
+
+            assertThat(group.path("state").asText()).isEqualTo("LEADER");
+            assertThat(group.path("voted_for").asText())
+                    .isNotEmpty()
+                    .isEqualTo(group.path("id").asText());
+            assertThat(group.path("quorum_needed").asInt()).isEqualTo(2);
+            assertThat(group.path("peers").size()).isEqualTo(2);
+        });
     }
 
     @Test

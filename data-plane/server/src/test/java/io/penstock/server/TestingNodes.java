@@ -58,7 +58,7 @@ final class TestingNodes implements AutoCloseable {
     record Output(int code, String text) {}
 
     /**
-     * @param identities null for accounts in the file: {@code a} for everybody, {@code sys} with its name for a password
+     * @param identities null for accounts in the file: {@code a} for everybody, {@code b} and {@code sys} with their names for passwords
      * @param tls null for none
      */
     TestingNodes(Path directory, int count, TestingIdentities identities, TestingPem tls) {
@@ -105,6 +105,7 @@ final class TestingNodes implements AutoCloseable {
                         accounts {
                           $SYS { users: [ { user: sys, password: sys } ] }
                           A { jetstream: enabled, users: [ { user: a, password: a } ] }
+                          B { jetstream: enabled, users: [ { user: b, password: b } ] }
                         }
                         no_auth_user: a
                         """ : identities.configuration(home.resolve("jwt"));

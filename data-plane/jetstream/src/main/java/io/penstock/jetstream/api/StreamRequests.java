@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.JetStreamOptions;
 import io.penstock.jetstream.runtime.ApiCall;
+import io.penstock.jetstream.runtime.Engine;
 import io.penstock.jetstream.runtime.StreamRuntime;
+import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.InvalidJsonException;
@@ -64,10 +66,14 @@ final class StreamRequests {
     void info(ApiCall call, String name) throws InvalidJsonException {
         Requests.StreamInfoRequest request = JsApi.optional(call, Requests.StreamInfoRequest.class, options.strict());
         StreamRuntime stream = JsApi.stream(call, name);
+        info(call, request, stream.engine(), stream.machine());
+    }
+
+    static void info(ApiCall call, Requests.StreamInfoRequest request, Engine engine, StreamMachine stream) {
         List<Long> deleted = null;
         if (request.deletedDetails()) {
             List<Long> missing = new ArrayList<>();
-            stream.machine().store().deleted(missing::add);
+            stream.store().deleted(missing::add);
             deleted = missing;
         }
         int total = 0;
@@ -76,19 +82,17 @@ final class StreamRequests {
         Map<String, Long> subjects = null;
         if (request.subjectsFilter() != null && !request.subjectsFilter().isEmpty()) {
             TreeMap<String, Long> all = new TreeMap<>();
-            stream.machine()
-                    .store()
-                    .subjects(SubjectFilter.of(Subjects.fromUtf8(request.subjectsFilter())), (subject, state) -> {
-                        all.put(Subjects.toUtf8(subject), state.messages());
-                        return true;
-                    });
+            stream.store().subjects(SubjectFilter.of(Subjects.fromUtf8(request.subjectsFilter())), (subject, state) -> {
+                all.put(Subjects.toUtf8(subject), state.messages());
+                return true;
+            });
             total = all.size();
             limit = total == 0 ? 0 : SUBJECTS_PAGE;
             offset = from(request.offset(), total);
             subjects = slice(all, offset);
         }
         ObjectNode fields = page(total, offset, limit);
-        fields.setAll(JetStreamJson.tree(Views.stream(stream, true, true, subjects, deleted)));
+        fields.setAll(JetStreamJson.tree(Views.stream(engine, stream, true, true, subjects, deleted)));
         Responder.ok(call, "stream_info_response", fields);
     }
 

@@ -64,7 +64,7 @@ public final class Views {
         return stream(stream.engine(), stream.machine(), versions, leader, subjects, deleted);
     }
 
-    private static StreamInfo stream(
+    static StreamInfo stream(
             Engine engine,
             StreamMachine machine,
             boolean versions,

@@ -3,6 +3,7 @@ package io.penstock.jetstream.cluster;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.jetstream.api.ClusterBodies;
+import io.penstock.jetstream.api.InfoWithoutQuorum;
 import io.penstock.jetstream.api.JsApi;
 import io.penstock.jetstream.api.Responder;
 import io.penstock.jetstream.api.StreamConfigRules;
@@ -170,10 +171,18 @@ final class StreamApi {
         if (call.account().stream(name) != null) {
             return false;
         }
+        StreamAssignment stream = machine.state().stream(call.account().name(), name);
+        if (stream != null && groupLeaderless(stream)) {
+            later(call, () -> groupLeaderless(stream), () -> {
+                if (!InfoWithoutQuorum.answer(call, type, stream)) {
+                    Responder.error(call, type, JsError.CLUSTER_NOT_AVAIL.of());
+                }
+            });
+            return true;
+        }
         if (complainWithoutLeader(call, type)) {
             return true;
         }
-        StreamAssignment stream = machine.state().stream(call.account().name(), name);
         if (stream == null) {
             if (machine.sure()) {
                 Responder.error(call, type, JsError.STREAM_NOT_FOUND.of());
@@ -189,17 +198,19 @@ final class StreamApi {
         }
         if (machine.leading() && offline(stream)) {
             later(call, type, JsError.STREAM_OFFLINE.of(), () -> offline(stream));
-        } else if (groupLeaderless(stream)) {
-            later(call, type, JsError.CLUSTER_NOT_AVAIL.of(), () -> groupLeaderless(stream));
         }
         return true;
     }
 
     /** Answers after a while, when it is still so: somebody may turn up who knows better. */
     private void later(ApiCall call, String type, ApiError error, BooleanSupplier still) {
+        later(call, still, () -> Responder.error(call, type, error));
+    }
+
+    private void later(ApiCall call, BooleanSupplier still, Runnable answer) {
         host.loop().schedule(DELAY_NANOS, () -> {
             if (still.getAsBoolean() && call.account().client() != null) {
-                Responder.error(call, type, error);
+                answer.run();
                 host.soon();
             }
         });

@@ -396,7 +396,7 @@ public final class Engine implements ReplicatedLog.StateMachine, StreamSet.Liste
         return repairs;
     }
 
-    boolean isStopped() {
+    public boolean isStopped() {
         return stopped;
     }
 
