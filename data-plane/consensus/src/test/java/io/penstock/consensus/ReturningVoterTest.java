@@ -6,19 +6,21 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Two of three nodes die and one comes back. The engine's own timers strike long after the test's patience is over. */
+/** A majority is gone, and voters come back. */
 class ReturningVoterTest {
     private static final int ELECTION_MILLIS = 1_500;
 
-    private final RaftRig rig = new RaftRig(UnaryOperator.identity(), ELECTION_MILLIS, 36_000_000);
+    /** With this spread the engine's own timers strike long after the test's patience is over. */
+    private static final int NO_TIMERS = 36_000_000;
+
+    private RaftRig rig;
     private String leader;
     private List<String> followers;
 
-    @BeforeEach
-    void elect() {
+    private void elect(int spreadMillis) {
+        rig = new RaftRig(UnaryOperator.identity(), ELECTION_MILLIS, spreadMillis);
         rig.commit(1);
         rig.untilAllHave(1);
         leader = rig.leaderWithLease();
@@ -32,10 +34,11 @@ class ReturningVoterTest {
 
     @Test
     void isElectedThoughTheOneThatStayedHasSpentItsVoteOnItself() {
+        elect(NO_TIMERS);
         long term = rig.log(leader).term();
         long earlyBefore = rig.node(followers.getLast()).engine.earlyElections();
         rig.kill(followers.getFirst());
-        rig.kill(leader);
+        rig.stop(leader);
         rig.until(
                 "who is left stands in vain",
                 () -> rig.node(followers.getLast()).engine.earlyElections() > earlyBefore);
@@ -49,6 +52,7 @@ class ReturningVoterTest {
     /** The time is a promise, not a speed: a slow machine only keeps it longer. */
     @Test
     void helpsNobodyAsLongAsALeaderThatIsCutOffMayCountOnIt() {
+        elect(200);
         followers.forEach(rig::kill);
         rig.kill(leader);
         long back = System.nanoTime();
