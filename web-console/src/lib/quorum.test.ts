@@ -57,3 +57,9 @@ it('counts the replicas that serve while a stream is scaled', () => {
   expect(found).toMatchObject({ state: 'solo', word: 'R1' });
   expect(found.means).toContain('being copied to 3 replicas');
 });
+
+it('does not say of a replica never heard of that it was heard just now', () => {
+  const left = cluster(null, ['a1', false, false], ['b1', false, true]);
+  left.replicas.push({ name: 'c1', current: false, offline: true, active: '0s', lag: null });
+  expect(quorum(3, left).replicas.map((replica) => replica.heard)).toEqual(['100ms', '100ms', null]);
+});

@@ -8,7 +8,7 @@ export interface ReplicaView {
   state: MemberState;
   /** Entries it has yet to apply, as the leader knows it. */
   lag: string;
-  /** Since the leader heard of it, as the broker's duration; null for the leader. */
+  /** Since the leader heard of it, as the broker's duration; null for the leader, and when it never did. */
   heard: string | null;
 }
 
@@ -38,7 +38,9 @@ function ofServing(replicas: number, cluster: ClusterInfo | null | undefined): Q
   if (cluster?.leader) known.push({ name: cluster.leader, state: 'leader', lag: '0', heard: null });
   for (const peer of cluster?.replicas ?? []) {
     const state = peer.offline ? 'lost' : peer.current ? 'current' : 'behind';
-    known.push({ name: peer.name, state, lag: peer.lag ?? '0', heard: peer.active ?? null });
+    // The broker says 0 of a replica that it has not heard of.
+    const heard = peer.active && peer.active !== '0s' ? peer.active : null;
+    known.push({ name: peer.name, state, lag: peer.lag ?? '0', heard });
   }
   known.sort((a, b) => a.name.localeCompare(b.name));
   const size = Math.max(replicas, known.length);

@@ -24,7 +24,7 @@ it('says what a lost quorum means, on the cluster page and on the stream', async
   const { router } = renderApp(`${A}/cluster`, state);
   expect(await screen.findByText(/1 stream cannot be written/)).toBeTruthy();
   await router.navigate({ to: '/accounts/$account/streams/$stream', params: { account: IDS.account, stream: 'ORDERS' } });
-  expect(await screen.findByText(/Writing to ORDERS is refused/)).toBeTruthy();
+  expect(await screen.findByText(/Writes go on once a majority of its nodes is back/)).toBeTruthy();
   expect(within(screen.getByRole('list', { name: 'Replicas' })).getAllByText('Gone')).toHaveLength(2);
 });
 

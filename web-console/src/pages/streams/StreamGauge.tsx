@@ -102,7 +102,7 @@ export function StreamGauge({ account, stream, readAt }: { account: string; stre
       outlets={outlets}
       outletHead="Consumer"
       noOutlets={
-        consumers.isPending ? 'Reading consumers' : (
+        consumers.isPending ? 'Reading consumers' : consumers.isError ? 'Consumers could not be read.' : (
           <>
             No consumer takes from this stream.{' '}
             <Link to="/accounts/$account/streams/$stream/consumers/~new" params={{ account, stream: stream.name }}>

@@ -164,7 +164,7 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
         }
       />
       {replicas.state === 'lost' && !stale ? (
-        <Note tone="fault" title={`Writing to ${name} is refused: ${replicas.means}`}>
+        <Note tone="fault" title={replicas.means}>
           Writes go on once a majority of its nodes is back. The page shows what was known last.
         </Note>
       ) : finding.state === 'fault' && !stale ? (
