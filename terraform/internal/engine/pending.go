@@ -142,8 +142,13 @@ func (p *pending) write(hash string, entry create) {
 	}
 	content, _ := json.Marshal(entry)
 	// Without it a killed apply ends in "already exists"; that is no reason to fail this one.
-	if os.MkdirAll(p.folder, 0o700) == nil {
-		_ = os.WriteFile(filepath.Join(p.folder, hash), content, 0o600)
+	if os.MkdirAll(p.folder, 0o700) != nil {
+		return
+	}
+	// Never in place: killed between emptying the file and filling it, the provider would forget the key.
+	fresh := filepath.Join(p.folder, RandomKey()+".new")
+	if os.WriteFile(fresh, content, 0o600) == nil {
+		_ = os.Rename(fresh, filepath.Join(p.folder, hash))
 	}
 }
 

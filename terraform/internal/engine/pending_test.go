@@ -3,6 +3,8 @@ package engine
 import (
 	"os"
 	"path/filepath"
+	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/penstock/terraform-provider-penstock/internal/api"
@@ -33,5 +35,30 @@ func TestUnfinishedCreatesBelongToAWorkspace(t *testing.T) {
 	}
 	if !openPending().has("/streams", body) {
 		t.Error("back in \"default\" its create is forgotten")
+	}
+}
+
+// Whatever a reader can see while a note is written, a kill can leave behind.
+func TestANoteIsWholeAtEveryMoment(t *testing.T) {
+	t.Setenv("XDG_CACHE_HOME", t.TempDir())
+	body := api.Object{"name": "S"}
+	writer := openPending()
+	hash, key := writer.begin("/streams", body)
+	var written atomic.Bool
+	go func() {
+		defer written.Store(true)
+		for range 500 {
+			writer.made(hash, key, "id")
+		}
+	}()
+	lost := 0
+	for !written.Load() {
+		content, _ := os.ReadFile(filepath.Join(writer.folder, hash))
+		if !strings.Contains(string(content), key) {
+			lost++
+		}
+	}
+	if lost > 0 {
+		t.Errorf("the key was missing %d times", lost)
 	}
 }
