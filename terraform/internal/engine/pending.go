@@ -114,6 +114,13 @@ func (p *pending) begin(path string, body api.Object) (hash, key string) {
 	return hash, key
 }
 
+// again gives a new key to a create whose object is gone: the old one would only find that object.
+func (p *pending) again(hash string) string {
+	key := RandomKey()
+	p.write(hash, create{Key: key})
+	return key
+}
+
 // made notes which object came of it.
 func (p *pending) made(hash, key, id string) { p.write(hash, create{Key: key, ID: id}) }
 

@@ -83,7 +83,11 @@ func (k *Kind) Post(ctx context.Context, env *Env, plan kind.Values, body api.Ob
 	}
 	answer, err := env.Client.Do(ctx, call)
 	if err == nil && answer.Replayed {
-		answer, err = k.adopt(ctx, env, plan, call, answer)
+		answer, err = k.adopt(ctx, env, plan, answer)
+		if err == nil && answer == nil {
+			call.Key = creates.again(hash)
+			answer, err = env.Client.Do(ctx, call)
+		}
 	}
 	if err != nil {
 		if isFinal(err) {
@@ -92,12 +96,12 @@ func (k *Kind) Post(ctx context.Context, env *Env, plan kind.Values, body api.Ob
 		return nil, k.ExplainExisting(err, plan)
 	}
 	id, _ := k.read(answer.Body, plan)["id"].(string)
-	creates.made(hash, key, id)
+	creates.made(hash, call.Key, id)
 	return answer, nil
 }
 
-// adopt looks at what a repeated create found: the object of an apply that was interrupted, or nothing any more.
-func (k *Kind) adopt(ctx context.Context, env *Env, plan kind.Values, call api.Call, replay *api.Answer) (*api.Answer, error) {
+// adopt looks at what a repeated create found: the object of an apply that was interrupted, or nil when that is gone.
+func (k *Kind) adopt(ctx context.Context, env *Env, plan kind.Values, replay *api.Answer) (*api.Answer, error) {
 	object, err := k.fetch(ctx, env, k.read(replay.Body, plan))
 	if err == nil && !isTrashed(object) {
 		return &api.Answer{Status: http.StatusOK, Body: object, ETag: api.Text(object, "etag")}, nil
@@ -105,8 +109,7 @@ func (k *Kind) adopt(ctx context.Context, env *Env, plan kind.Values, call api.C
 	if err != nil && !api.IsGone(err) {
 		return nil, err
 	}
-	call.Key = RandomKey()
-	return env.Client.Do(ctx, call)
+	return nil, nil
 }
 
 // ExplainExisting adds to the refusal of a name that is taken how to import what has it.
