@@ -58,6 +58,64 @@ class RaftLeaseTest {
         return found[0];
     }
 
+    /** Has the others go on without a node, then lets its engine catch up. */
+    private void depose(String node) {
+        cut = node;
+        String next = untilAnotherLeads(node);
+        rig.commit(2);
+        cut = "";
+        long last = rig.node(next).group.lastIndex();
+        rig.until("it has the entry", () -> rig.node(node).group.lastIndex() >= last);
+    }
+
+    /** Makes the engine of a node lead whose loop stands still; the term, once another has an entry of it. */
+    private long elect(String node) {
+        List<String> others =
+                rig.nodes().stream().filter(other -> !other.equals(node)).toList();
+        RaftGroup witness = rig.node(others.getFirst()).group;
+        long before = rig.node(node).group.lastIndex();
+        rig.until("the others follow it", () -> {
+            for (String other : others) {
+                // Fails on all but a leader that is not handing on already.
+                rig.on(other, () -> {
+                    var _ = rig.node(other).group.transferLeadership(node);
+                });
+            }
+            return others.stream().allMatch(other -> rig.log(other).leader().equals(node))
+                    && witness.lastIndex() > before;
+        });
+        return witness.term();
+    }
+
+    @Test
+    void ofALaterTermDoesNotCoverAStateThatLacksWhatLayBetween() {
+        String first = leaderWithLease();
+        holdUp(first);
+        depose(first);
+
+        elect(first);
+
+        assertThat(rig.numbers(first)).containsExactly(1L);
+        assertThat(rig.log(first).holdsLease()).isFalse();
+    }
+
+    @Test
+    void aTermThatEndedBeforeTheLoopHeardOfItIsNotLed() {
+        String first = leaderWithLease();
+        String slow = rig.nodes().stream()
+                .filter(node -> !node.equals(first))
+                .findFirst()
+                .orElseThrow();
+        holdUp(slow);
+        long bygone = elect(slow);
+        depose(slow);
+
+        goOn.countDown();
+        rig.untilAllHave(2);
+
+        assertThat(rig.machine(slow).termsLed).doesNotContain(bygone);
+    }
+
     @Test
     void endsByItselfWhenTheLeaderIsCutOff() {
         String first = leaderWithLease();

@@ -34,6 +34,7 @@ final class TestingMachine implements ReplicatedLog.StateMachine, Snapshots {
     final List<Object> unknown = new CopyOnWriteArrayList<>();
     final List<Object> notProposed = new CopyOnWriteArrayList<>();
     final List<ReplicatedLog.Role> roles = new CopyOnWriteArrayList<>();
+    final List<Long> termsLed = new CopyOnWriteArrayList<>();
     volatile long lastIndex;
     final AtomicInteger installed = new AtomicInteger();
     private volatile long ended;
@@ -85,6 +86,9 @@ final class TestingMachine implements ReplicatedLog.StateMachine, Snapshots {
     @Override
     public void roleChanged(ReplicatedLog.Role role, String leader, long term) {
         roles.add(role);
+        if (role == ReplicatedLog.Role.LEADER) {
+            termsLed.add(term);
+        }
     }
 
     List<Value> values() {

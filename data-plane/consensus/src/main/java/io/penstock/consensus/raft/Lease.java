@@ -64,6 +64,11 @@ final class Lease {
         return end == FOREVER || (end != NONE && end - now > 0);
     }
 
+    /** As {@link #holds}, for a state machine that has come as far as this term: in a later one it lacks what lay between. */
+    boolean holdsIn(long ofTerm, long now) {
+        return holds(now) && term == ofTerm;
+    }
+
     /** This replica leads in this term, so the leases of earlier ones are over. */
     synchronized void leads(long newTerm, long now) {
         if (newTerm > term) {

@@ -223,6 +223,9 @@ final class RaftLog implements RaftGroup, Delivery.Taker, Proposal.Hearer {
             endTransfer("node " + node.node() + " leads again: the other did not take over in time", true);
             return;
         }
+        if (isBygone(newTerm)) {
+            return;
+        }
         life.leads(newTerm);
         become(Role.LEADER, node.node(), newTerm);
         if (transfer.active()) {
@@ -238,7 +241,18 @@ final class RaftLog implements RaftGroup, Delivery.Taker, Proposal.Hearer {
     }
 
     void follows(String newLeader, long newTerm) {
-        become(life.votes() ? Role.FOLLOWER : Role.LEARNER, newLeader, newTerm);
+        if (!isBygone(newTerm)) {
+            become(life.votes() ? Role.FOLLOWER : Role.LEARNER, newLeader, newTerm);
+        }
+    }
+
+    /**
+     * Whether a term has ended before the loop hears of its beginning. Taking up a role costs a state machine work for
+     * each stream: a loop that is behind and lives through every term falls further behind. A leader that is handing on
+     * has to hear of it all the same.
+     */
+    private boolean isBygone(long begun) {
+        return role != Role.LEADER && life.savedTerm() > begun;
     }
 
     void followsNoMore(long newTerm) {
@@ -531,7 +545,7 @@ final class RaftLog implements RaftGroup, Delivery.Taker, Proposal.Hearer {
 
     @Override
     public boolean holdsLease() {
-        return role == Role.LEADER && life.lease().holds(System.nanoTime());
+        return role == Role.LEADER && life.lease().holdsIn(term, System.nanoTime());
     }
 
     @Override
