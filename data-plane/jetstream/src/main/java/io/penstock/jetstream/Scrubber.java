@@ -22,6 +22,9 @@ final class Scrubber {
     /** Bytes a second, so that others have the disk too. */
     static final long PACE = 20L << 20;
 
+    /** The rest after each file, however small: many streams with little in them cost seeks, not bytes. */
+    static final long FILE_NANOS = 5_000_000;
+
     /** How time passes. */
     interface Pauses {
         /** Waits so long, or until {@link #end}. */
@@ -88,7 +91,7 @@ final class Scrubber {
 
     private void read(long count) {
         bytes.addAndGet(count);
-        pauses.rest(count * 1_000_000_000L / PACE);
+        pauses.rest(FILE_NANOS + count * 1_000_000_000L / PACE);
     }
 
     StorageFigures.Scrub figures() {

@@ -103,7 +103,9 @@ class ScrubberTest {
         scrubber.run();
 
         long read = scrubber.figures().bytes();
-        assertThat(time.nanos - Scrubber.FIRST_NANOS - Scrubber.PAUSE_NANOS)
+        long segments = disk.files().stream().filter(StoreDirectory::isSegment).count();
+        long forFiles = (segments + 1) * Scrubber.FILE_NANOS;
+        assertThat(time.nanos - Scrubber.FIRST_NANOS - Scrubber.PAUSE_NANOS - forFiles)
                 .isBetween(read * 1_000_000_000 / Scrubber.PACE - 1000, read * 1_000_000_000 / Scrubber.PACE);
     }
 }

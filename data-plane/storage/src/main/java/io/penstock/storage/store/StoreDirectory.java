@@ -360,7 +360,7 @@ public final class StoreDirectory implements StoreFactory {
     /**
      * Reads and verifies the files the last checkpoints speak of; damage is told to the listener. Any thread but the loop.
      *
-     * @param read hears of bytes read, and may wait, so that others have the disk too
+     * @param read hears of the bytes of each segment, with 0 of each manifest, and may wait, so that others have the disk too
      * @return how many records and files are damaged
      */
     public long scrub(LongConsumer read) throws IOException {

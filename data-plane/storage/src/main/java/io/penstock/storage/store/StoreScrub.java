@@ -19,7 +19,7 @@ final class StoreScrub {
     private final CRC32C crc = new CRC32C();
     private long damaged;
 
-    /** @param read hears of bytes read, and may wait */
+    /** @param read hears of the bytes of each segment, with 0 of each manifest, and may wait */
     StoreScrub(StoreContext context, LongConsumer read) {
         this.context = context;
         this.read = read;
@@ -30,6 +30,7 @@ final class StoreScrub {
         for (Path directory : directories) {
             try {
                 ManifestFile file = ManifestFile.read(context, directory);
+                read.accept(0);
                 if (file != null) {
                     stream(directory, file.manifest());
                 }
