@@ -197,6 +197,11 @@ public final class JetStream implements AutoCloseable {
         return ask(() -> Reports.stats(host, false), JetStreamStats.NONE);
     }
 
+    /** Which stream led here does not work, and why; null when all do. */
+    public String failedStream() {
+        return ask(() -> Reports.failedStream(host), "JetStream gives no answer");
+    }
+
     /** An account's streams that this node keeps a replica of and does not lead; takes a moment. */
     public List<JetStreamStats.StreamStats> replicas(String account) {
         return ask(() -> Reports.replicas(host, account), List.of());

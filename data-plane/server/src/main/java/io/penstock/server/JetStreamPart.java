@@ -76,7 +76,7 @@ final class JetStreamPart implements JetStreamSource {
                 cluster.begin();
             }
             log.info("Took " + Duration.between(begun, Instant.now()).toMillis() + "ms to start JetStream");
-            long stored = started.stats().storage();
+            long stored = started.sums().storage();
             if (own.maxStorage() >= 0 && stored > own.maxStorage()) {
                 log.warn("Streams hold " + size(stored) + ", more than the limit of " + size(own.maxStorage())
                         + ": they are served, and take no more messages until there is room below it");
@@ -506,14 +506,7 @@ final class JetStreamPart implements JetStreamSource {
 
     @Override
     public String failedStream() {
-        for (JetStreamStats.AccountStats account : jetStream.stats().accounts()) {
-            for (JetStreamStats.StreamStats stream : account.streams()) {
-                if (stream.failure() != null) {
-                    return "JetStream stream '" + account.name() + " > "
-                            + stream.info().config().name() + "' is not working: " + stream.failure();
-                }
-            }
-        }
-        return cluster == null ? null : cluster.ask(ClusterReports::behind, null);
+        String failed = jetStream.failedStream();
+        return failed != null || cluster == null ? failed : cluster.ask(ClusterReports::behind, null);
     }
 }

@@ -53,6 +53,20 @@ public final class Reports {
                 accounts);
     }
 
+    /** Which stream led here does not work, and why; null when all do. Probes ask often: no stream is described for it. */
+    public static String failedStream(Host host) {
+        for (AccountRuntime account : host.accounts()) {
+            for (StreamRuntime stream : account.streams()) {
+                String failure = stream.machine().failure();
+                if (failure != null) {
+                    return "JetStream stream '" + account.name() + " > " + stream.name() + "' is not working: "
+                            + failure;
+                }
+            }
+        }
+        return null;
+    }
+
     /**
      * The streams this node has a replica of and does not lead, as far as it has applied their logs.
      *
