@@ -5,6 +5,8 @@ import static io.penstock.jetstream.TestingNodes.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.jetstream.runtime.StreamRuntime;
+import java.lang.ref.WeakReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -88,5 +90,17 @@ class StepDownTest {
         assertThat(nodes.awaitLeader().name).isEqualTo("n1");
         assertThat(stream("{\"preferred\":\"n3\"}").at("/success").asBoolean()).isTrue();
         assertThat(nodes.awaitLeader().name).isEqualTo("n3");
+    }
+
+    @Test
+    void aLeaderThatSteppedDownKeepsNothingOfItsWorkOnAQuietStream() {
+        WeakReference<StreamRuntime> work = new WeakReference<>(nodes.awaitLeader().host.account("A").stream("S"));
+        assertThat(work.refersTo(null)).isFalse();
+
+        stream("{\"preferred\":\"n2\"}");
+        nodes.cluster.run(60 * SECOND);
+        System.gc();
+
+        assertThat(work.refersTo(null)).as("collected").isTrue();
     }
 }

@@ -188,7 +188,7 @@ final class StatusBoard {
             List<Replica> replicas = log.replicas();
             led.add(new NodeStatus.Led(
                     name,
-                    engine.leaderSince() == 0 ? 0 : host.loop().now() - engine.leaderSince(),
+                    engine.ledNanos(),
                     replicas.stream()
                             .filter(r -> r.voter() && r.current() && !r.offline())
                             .map(Replica::node)

@@ -51,7 +51,7 @@ final class Batcher {
     private final ArrayDeque<Entry> full = new ArrayDeque<>();
     private Entry current;
 
-    /** The last entry proposed; its outcome comes after those of all before it. */
+    /** The last entry proposed, null when none is on its way; its outcome comes after those of all before it. */
     private Entry last;
 
     private int capacity = FIRST_CAPACITY;
@@ -139,7 +139,9 @@ final class Batcher {
 
     /** An entry of ours has its outcome. */
     void settled() {
-        inFlight--;
+        if (--inFlight == 0) {
+            last = null;
+        }
     }
 
     /** Entries from elsewhere carry later times; ours must not fall behind. */

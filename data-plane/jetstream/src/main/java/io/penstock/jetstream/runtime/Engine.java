@@ -69,8 +69,14 @@ public final class Engine implements ReplicatedLog.StateMachine, StreamSet.Liste
 
     private boolean stopped;
 
+    /** Whether the disk was searched for what an earlier process left and the log does not know. */
+    private boolean swept;
+
     /** When the present leader was first heard of, nanoseconds since the epoch; 0 when there is none. */
     private long leaderSince;
+
+    /** The same moment by the steady clock. */
+    private long leaderSinceSteady;
 
     private String leader = "";
 
@@ -254,6 +260,7 @@ public final class Engine implements ReplicatedLog.StateMachine, StreamSet.Liste
         if (!newLeader.equals(leader)) {
             leader = newLeader;
             leaderSince = leader.isEmpty() ? 0 : host.loop().now();
+            leaderSinceSteady = host.loop().steady();
         }
         writable = role == ReplicatedLog.Role.LEADER;
         switch (role) {
@@ -285,7 +292,10 @@ public final class Engine implements ReplicatedLog.StateMachine, StreamSet.Liste
         if (replicated) {
             LOG.info("group {}: this node leads, term {}", group, term);
         }
-        stores.quarantineUnknown();
+        if (!swept) {
+            stores.quarantineUnknown();
+            swept = true;
+        }
         streams.all().forEach(this::begin);
         reconciler.begin();
         Hidden.removeAll(this);
@@ -554,6 +564,11 @@ public final class Engine implements ReplicatedLog.StateMachine, StreamSet.Liste
     /** When the present leader was first heard of here, nanoseconds since the epoch; 0 when there is none. */
     public long leaderSince() {
         return leaderSince;
+    }
+
+    /** For how long the present leader is known here, whatever the wall clock did; 0 when there is none. */
+    public long ledNanos() {
+        return leader.isEmpty() ? 0 : host.loop().steady() - leaderSinceSteady;
     }
 
     public ReplicatedLog log() {

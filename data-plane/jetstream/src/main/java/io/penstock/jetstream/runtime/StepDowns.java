@@ -27,11 +27,11 @@ public final class StepDowns {
         if (term.equals(ending.put(group.name(), term))) {
             return overtaken();
         }
-        long led = engine.loop().now() - engine.leaderSince();
+
         CompletableFuture<Void> settled = new CompletableFuture<>();
         var _ = engine.loop()
                 .schedule(
-                        Math.clamp(LEAST_TERM_NANOS - led, 0, LEAST_TERM_NANOS),
+                        Math.max(0, LEAST_TERM_NANOS - engine.ledNanos()),
                         () -> engine.settle(Host.SETTLINGS, () -> settled.complete(null)));
         return settled.thenCompose(nothing -> term == group.term() ? group.transferLeadership(successor) : overtaken())
                 .whenComplete((done, failure) -> {

@@ -106,6 +106,13 @@ public final class StreamRuntime implements StreamEvents {
         }
     }
 
+    /** Settles at once: an account that nobody publishes to would keep this runtime in its ledger for ever. */
+    private void writeOff() {
+        gone = true;
+        changed();
+        account.ledger().settle();
+    }
+
     /** Tells what came or went since the last time, in bytes. */
     void settle(Ledger ledger) {
         unsettled = false;
@@ -163,8 +170,7 @@ public final class StreamRuntime implements StreamEvents {
     /** Another node leads now. */
     void follow() {
         left = true;
-        gone = true;
-        changed();
+        writeOff();
         stopServing("Leadership Change");
         machine.listen(StreamEvents.NONE);
         endArrival();
@@ -195,8 +201,7 @@ public final class StreamRuntime implements StreamEvents {
     }
 
     void deleted() {
-        gone = true;
-        changed();
+        writeOff();
         stopServing(held ? "Leadership Change" : "Consumer Deleted");
         machine.listen(StreamEvents.NONE);
         consumers.clear();
