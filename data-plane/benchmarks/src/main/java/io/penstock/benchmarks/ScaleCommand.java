@@ -81,13 +81,9 @@ final class ScaleCommand implements Callable<Integer> {
             footprint(cluster, of, "empty");
             long deadline = System.nanoTime() + limitSeconds * 1_000_000_000L;
             int made = create(cluster, "streams", streams, deadline, ScaleCommand::stream);
-            int perStream = made == 0 ? 0 : made;
-            create(
-                    cluster,
-                    "consumers",
-                    made == 0 ? 0 : consumers,
-                    deadline,
-                    i -> consumer(i % perStream, i / perStream));
+            if (made > 0 && consumers > 0 && System.nanoTime() < deadline) {
+                create(cluster, "consumers", consumers, deadline, i -> consumer(i % made, i / made));
+            }
             listings(cluster);
             idle(cluster);
             footprint(cluster, of, "full");
