@@ -46,7 +46,7 @@ find_java() {
 }
 find_java
 
-# Whether the arguments look like those of a node of a cluster. A wrong guess only makes the start slower.
+# Whether the arguments look like those of a node of a cluster. One that was taken for a node alone says so in its log.
 clustered() {
     while [ $# -gt 0 ]; do
         case $1 in
@@ -70,9 +70,15 @@ has_cluster() {
     return 1
 }
 cache=$home/lib/@NAME@.alone.aot
+collector="-XX:+UseSerialGC -Dpenstock.assumedAlone=true"
 if clustered "$@"; then
     cache=$home/lib/@NAME@.cluster.aot
+    # A pause longer than the election time-out costs a node all that it leads.
+    collector=-XX:+UseG1GC
 fi
+case "$PENSTOCK_JAVA_OPTS" in
+    *+UseSerialGC* | *+UseParallelGC* | *+UseG1GC* | *+UseZGC* | *+UseShenandoahGC*) collector= ;;
+esac
 
 set -- -cp "$home/lib/@NAME@.jar" -Djava.library.path="$home/lib/native" io.penstock.server.Main "$@"
 # The cache belongs to exactly this jar and JDK; without a fitting one the server only starts more slowly.
@@ -88,4 +94,4 @@ if [ -r /proc/$$/status ]; then
         *) env --default-signal=HUP,INT true 2>/dev/null && heed="env --default-signal=HUP,INT" ;;
     esac
 fi
-exec $heed "$java_home/bin/java" @JVM_FLAGS@ $PENSTOCK_JAVA_OPTS -Dpenstock.executable="$name" -Dpenstock.pid=$$ "$@"
+exec $heed "$java_home/bin/java" @JVM_FLAGS@ $collector $PENSTOCK_JAVA_OPTS -Dpenstock.executable="$name" -Dpenstock.pid=$$ "$@"

@@ -81,6 +81,11 @@ final class ClusterPart implements ClusterJoin {
         if (cluster == null || options.jetStream() == null) {
             return null;
         }
+        if (Boolean.getBoolean("penstock.assumedAlone")) {
+            ServerLog.get()
+                    .warn("The launcher saw no cluster block and chose the garbage collector of a node alone,"
+                            + " whose pauses cause elections; set PENSTOCK_JAVA_OPTS=-XX:+UseG1GC");
+        }
         Address listen = listen(cluster);
         String secret = cluster.user() == null ? "" : cluster.user() + ":" + cluster.password();
         LinkOptions link = LinkOptions.local(name, options.clusterName(), secret)

@@ -34,6 +34,35 @@ class LauncherTest {
         }
     }
 
+    @Test
+    void givesANodeOfAClusterTheCollectorWithShortPauses() throws Exception {
+        try (ServerProcess server = ServerProcess.start(Programs.broker(), folder, member())) {
+            awaitLog(server, "Server is ready");
+            assertThat(ProcessHandle.of(server.pid())
+                            .flatMap(process -> process.info().commandLine())
+                            .orElseThrow())
+                    .contains("-XX:+UseG1GC");
+            assertThat(server.logText()).doesNotContain("PENSTOCK_JAVA_OPTS");
+        }
+    }
+
+    @Test
+    void aNodeOfAClusterThatWasTakenForOneAloneSaysWhatToSet() throws Exception {
+        Files.writeString(folder.resolve("member.conf"), member());
+        try (ServerProcess server = ServerProcess.start(Programs.broker(), folder, "include member.conf\n")) {
+            awaitLog(server, "Server is ready");
+            assertThat(server.logText()).contains("set PENSTOCK_JAVA_OPTS=-XX:+UseG1GC");
+        }
+    }
+
+    private String member() {
+        return """
+                server_name: n1
+                jetstream { store_dir: "%s" }
+                cluster { name: c, listen: "127.0.0.1:-1", routes: ["nats-route://127.0.0.1:1"] }
+                """.formatted(folder);
+    }
+
     private static void awaitLog(ServerProcess server, String text) {
         Awaitility.await(text)
                 .atMost(Duration.ofMinutes(1))
