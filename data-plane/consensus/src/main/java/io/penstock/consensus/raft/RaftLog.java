@@ -405,7 +405,7 @@ final class RaftLog implements RaftGroup, Delivery.Taker, Proposal.Hearer {
         if (transfer.active()) {
             return failedStage("leadership of group " + name + " is on its way already");
         }
-        String chosen = target.isEmpty() ? successor() : target;
+        String chosen = target.isEmpty() ? new ReplicaView(node, this, life).successor() : target;
         if (chosen.isEmpty()) {
             return failedStage("no other voter of group " + name + " is up to date");
         }
@@ -435,18 +435,6 @@ final class RaftLog implements RaftGroup, Delivery.Taker, Proposal.Hearer {
                 });
             }
         });
-    }
-
-    private String successor() {
-        List<Replica> candidates = replicas().stream()
-                .filter(replica -> replica.voter() && replica.current() && !replica.offline() && !replica.leader())
-                .toList();
-        List<String> order = ranked;
-        return order.stream()
-                .filter(rankedNode ->
-                        candidates.stream().anyMatch(replica -> replica.node().equals(rankedNode)))
-                .findFirst()
-                .orElse(candidates.isEmpty() ? "" : candidates.getFirst().node());
     }
 
     /** @param submit whether what was held back meanwhile is proposed here after all */

@@ -26,6 +26,19 @@ final class ReplicaView {
         return replicas;
     }
 
+    /** The first in rank of the other voters that are up to date; empty when there is none. */
+    String successor() {
+        List<Replica> candidates = replicas().stream()
+                .filter(replica -> replica.voter() && replica.current() && !replica.offline() && !replica.leader())
+                .toList();
+        List<String> order = group.ranked();
+        return order.stream()
+                .filter(rankedNode ->
+                        candidates.stream().anyMatch(replica -> replica.node().equals(rankedNode)))
+                .findFirst()
+                .orElse(candidates.isEmpty() ? "" : candidates.getFirst().node());
+    }
+
     private Replica describe(String replica, boolean voter) {
         boolean leads = replica.equals(group.leader());
         if (replica.equals(node.node())) {

@@ -4,15 +4,20 @@ import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.ReplicatedLog;
 import io.penstock.jetstream.state.ByteWriter;
 import io.penstock.jetstream.state.RecordType;
+import io.penstock.jetstream.state.StreamSet;
+import io.penstock.storage.StorageException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Gathers records into log entries. There is no timer: while an entry is on its way, the next one fills, so that batches
  * grow with the load and a lone record waits for nothing. Owned by the loop.
  */
 final class Batcher {
+    private static final Logger LOG = LoggerFactory.getLogger(Batcher.class);
     private static final int FULL_BYTES = 256 << 10;
     private static final int FULL_RECORDS = 1_000;
     private static final int FULL_ENTRIES_IN_FLIGHT = 4;
@@ -28,8 +33,20 @@ final class Batcher {
             bytes = new ByteWriter(capacity);
         }
 
-        Waiter waiter(int position) {
-            return waiters.get(position);
+        /** Tells who waits for a record what came of it. */
+        void answer(int position, Object result) {
+            Waiter waiter = waiters.get(position);
+            try {
+                if (result == StreamSet.MOVING) {
+                    waiter.moving();
+                } else if (result == StreamSet.BEHIND) {
+                    waiter.unknown(new StorageException("the stream is being mended here"));
+                } else {
+                    waiter.applied(result);
+                }
+            } catch (RuntimeException e) {
+                LOG.error("answering a record failed", e);
+            }
         }
 
         List<Waiter> waiters() {

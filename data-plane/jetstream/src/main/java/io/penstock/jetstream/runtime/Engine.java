@@ -194,7 +194,7 @@ public final class Engine implements ReplicatedLog.StateMachine, StreamSet.Liste
             long now = timestampNanos + position;
             Object result = streams.apply(index, position, now, entry, at, at + size);
             if (own != null) {
-                answer(own.waiter(position), result);
+                own.answer(position, result);
             }
             position++;
         }
@@ -202,20 +202,6 @@ public final class Engine implements ReplicatedLog.StateMachine, StreamSet.Liste
         if (own != null) {
             batcher.settled();
             released.addAll(own.followers());
-        }
-    }
-
-    private static void answer(Waiter waiter, Object result) {
-        try {
-            if (result == StreamSet.MOVING) {
-                waiter.moving();
-            } else if (result == StreamSet.BEHIND) {
-                waiter.unknown(new StorageException("the stream is being mended here"));
-            } else {
-                waiter.applied(result);
-            }
-        } catch (RuntimeException e) {
-            LOG.error("answering a record failed", e);
         }
     }
 

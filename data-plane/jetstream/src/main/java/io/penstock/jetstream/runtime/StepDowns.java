@@ -27,7 +27,6 @@ public final class StepDowns {
         if (term.equals(ending.put(group.name(), term))) {
             return overtaken();
         }
-
         CompletableFuture<Void> settled = new CompletableFuture<>();
         var _ = engine.loop()
                 .schedule(

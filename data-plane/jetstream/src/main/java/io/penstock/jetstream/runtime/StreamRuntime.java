@@ -160,11 +160,7 @@ public final class StreamRuntime implements StreamEvents {
 
     /** The account lost its right to JetStream: the stream rests. */
     void pause() {
-        serving = false;
-        interest.none();
-        consumers.values().forEach(c -> c.stop("Consumer Deleted"));
-        batches.clear();
-        expiry.stop();
+        stopServing("Consumer Deleted");
     }
 
     /** Another node leads now. */
