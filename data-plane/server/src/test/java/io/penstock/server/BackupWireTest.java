@@ -252,7 +252,7 @@ class BackupWireTest {
             String subject = deliverSubject(client, CONFIG);
             assertThat(client.await("MSG $JS.EVENT.ADVISORY.STREAM.RESTORE_COMPLETE.R"))
                     .isNotNull();
-            assertThat(client.requestOrStatus(subject, "late")).isEqualTo("NATS/1.0 503");
+            assertThat(client.request(subject, "late")).isEqualTo("NATS/1.0 503");
             assertThat(client.request("$JS.API.STREAM.NAMES", "{}")).contains("\"streams\":[\"S\"]");
         }
     }
@@ -283,7 +283,7 @@ class BackupWireTest {
         try (Client a = node.connect(AS_A);
                 Client b = node.connect(AS_B)) {
             String subject = deliverSubject(a, CONFIG);
-            String answer = b.requestOrStatus(subject, "not yours");
+            String answer = b.request(subject, "not yours");
             assertThat(answer).isEqualTo("NATS/1.0 503");
             b.send("PUB " + subject + " x 7\r\ngarbage\r\nPUB " + subject + " x 0\r\n\r\n");
             b.ping();

@@ -146,7 +146,7 @@ class FiveNodesFaultTest {
         try (TestingNode.Client client = nodes.node(node).connect(USER)) {
             for (long sequence = 1; sequence <= last; sequence++) {
                 JsonNode message = JSON.readTree(
-                                client.requestOrStatus("$JS.API.STREAM.MSG.GET.S", "{\"seq\":" + sequence + "}"))
+                                client.request("$JS.API.STREAM.MSG.GET.S", "{\"seq\":" + sequence + "}"))
                         .path("message");
                 if (message.path("seq").asLong() != sequence) {
                     return false;

@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 
 /** A server in a process of its own: ours from the class path of the test, or a real one. */
@@ -202,6 +203,9 @@ final class TestingNode implements AutoCloseable {
 
     /** A client that writes protocol lines and reads until one begins as expected. */
     static final class Client implements AutoCloseable {
+        /** Begins above the sids that tests write by hand. */
+        private static final AtomicLong NEXT_SID = new AtomicLong(1_000);
+
         private final Socket socket;
         private final BufferedReader in;
         private final String info;
@@ -237,22 +241,21 @@ final class TestingNode implements AutoCloseable {
             assertThat(await("PONG")).isNotNull();
         }
 
-        /** Publishes with a reply inbox and returns the body of the first answer. */
+        /**
+         * Publishes with a reply inbox and returns the body of the first answer; of an answer that is only a status,
+         * its first line of headers.
+         */
         String request(String subject, String body) throws IOException {
-            send("SUB _INBOX.t 77\r\nPUB " + subject + " _INBOX.t " + body.length() + "\r\n" + body
-                    + "\r\nUNSUB 77 1\r\n");
-            await("MSG _INBOX.t 77");
-            return in.readLine();
-        }
-
-        /** As {@link #request}; an answer that is only a status is its first line of headers. */
-        String requestOrStatus(String subject, String body) throws IOException {
-            send("SUB _INBOX.t 77\r\nPUB " + subject + " _INBOX.t " + body.length() + "\r\n" + body
-                    + "\r\nUNSUB 77 1\r\n");
-            String line = in.readLine();
-            while (!line.contains("MSG _INBOX.t 77")) {
+            // A sid is never used again: nats-server ends a subscription only after it has sent its last message, and
+            // ignores a SUB of that sid in between. An inbox neither: another client's answer would be taken for ours.
+            long sid = NEXT_SID.getAndIncrement();
+            String inbox = "_INBOX.t." + sid;
+            send("SUB " + inbox + " " + sid + "\r\nUNSUB " + sid + " 1\r\nPUB " + subject + " " + inbox + " "
+                    + body.length() + "\r\n" + body + "\r\n");
+            String line;
+            do {
                 line = in.readLine();
-            }
+            } while (line != null && !line.contains("MSG " + inbox + " "));
             return in.readLine();
         }
 
