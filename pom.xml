@@ -70,6 +70,8 @@
     <!-- Tags that `mvn test` leaves out; `./penstock test SUITE` runs them. -->
     <test.excluded.tags>wire,faults,bench,e2e</test.excluded.tags>
     <test.included.tags/>
+    <!-- Most tests are over before the optimising compiler has paid for the core it takes; simulations empty this. -->
+    <test.jit.args>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jit.args>
     <!-- Extra JVM arguments of the tests; modules may set their own. -->
     <test.jvm.args>-XX:+EnableDynamicAgentLoading -Xshare:auto --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
   </properties>
@@ -139,7 +141,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire-plugin.version}</version>
           <configuration>
-            <argLine>${test.jvm.args}</argLine>
+            <argLine>${test.jit.args} ${test.jvm.args}</argLine>
             <groups>${test.included.tags}</groups>
             <excludedGroups>${test.excluded.tags}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>

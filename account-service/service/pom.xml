@@ -11,7 +11,7 @@
   <artifactId>penstock-account-service</artifactId>
   <name>Penstock account-service: custody of signing keys, issuing, claims on the nodes</name>
   <properties>
-    <test.jvm.args>-Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:+EnableDynamicAgentLoading -Xshare:auto --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --add-opens=java.base/java.lang=ALL-UNNAMED</test.jvm.args>
+    <test.jvm.args>-Xmx512m -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading -Xshare:auto --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow --add-opens=java.base/java.lang=ALL-UNNAMED</test.jvm.args>
   </properties>
   <dependencyManagement>
     <dependencies>

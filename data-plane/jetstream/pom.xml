@@ -10,6 +10,10 @@
   </parent>
   <artifactId>penstock-jetstream</artifactId>
   <name>Penstock JetStream: stream and consumer state machines, API</name>
+
+  <properties>
+    <test.jit.args/>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.penstock</groupId>

@@ -26,7 +26,7 @@ run_soak() {
   done
   build_server
   say "A line a minute; what the nodes log is in data-plane/consensus/target/soak.log."
-  mvn_run -q -Dquick -pl data-plane/consensus test -Dtest=RaftNodeChaosTest -Dtest.excluded.tags= \
+  mvn_run -q -Dquick -pl data-plane/consensus test -Dtest=RaftNodeChaosTest -Dtest.excluded.tags= -Dtest.jit.args= \
     -Dtest.jvm.args="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dorg.slf4j.simpleLogger.logFile=target/soak.log" \
     -Dpenstock.chaos.seconds=$((minutes * 60)) ${seed:+"-Dpenstock.chaos.seed=$seed"} -Dmaven.test.redirectTestOutputToFile=false
 }

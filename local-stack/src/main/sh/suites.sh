@@ -26,7 +26,8 @@ EOF
 }
 
 
-suite_quick() { build_console; mvn_run --fail-at-end -T 2 install; provider_gates; provider_unit; }
+# What it has built serves the other suites: building again would replace jars under those that run beside it.
+suite_quick() { build_console; mvn_run --fail-at-end -T 2 install; all_built; provider_gates; provider_unit; }
 
 # What the provider's sources have to pass.
 provider_gates() {
@@ -157,7 +158,7 @@ run_suite() {
     log=$(mktemp "${TMPDIR:-/tmp}/penstock-test.XXXXXX")
     (set -e; "suite_$other") >"$log" 2>&1 &
   fi
-  say "=== $one"
+  say "=== $one, after $((SECONDS / 60)) min $((SECONDS % 60)) s"
   set +e
   (set -e; "suite_$one")
   ended "$one" $?
