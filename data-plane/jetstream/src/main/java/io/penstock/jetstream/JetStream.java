@@ -202,6 +202,11 @@ public final class JetStream implements AutoCloseable {
         return ask(() -> Reports.failedStream(host), "JetStream gives no answer");
     }
 
+    /** Whether the account has JetStream, and the stream and its consumer lie here; an empty name asks for none. */
+    public boolean has(String account, String stream, String consumer) {
+        return ask(() -> Reports.has(host, account, stream, consumer), false);
+    }
+
     /** An account's streams that this node keeps a replica of and does not lead; takes a moment. */
     public List<JetStreamStats.StreamStats> replicas(String account) {
         return ask(() -> Reports.replicas(host, account), List.of());

@@ -37,6 +37,6 @@ public record JetStreamStats(
             boolean enabled,
             List<StreamStats> streams) {}
 
-    /** One stream. {@code failure} is null while it works. */
-    public record StreamStats(StreamInfo info, String failure, List<ConsumerInfo> consumers) {}
+    /** One stream. */
+    public record StreamStats(StreamInfo info, List<ConsumerInfo> consumers) {}
 }

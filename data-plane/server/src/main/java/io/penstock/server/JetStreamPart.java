@@ -31,7 +31,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
@@ -438,35 +437,9 @@ final class JetStreamPart implements JetStreamSource {
         return config;
     }
 
-    private Optional<JetStreamStats.AccountStats> find(String account) {
-        return enabled(jetStream.stats()).stream()
-                .filter(each -> each.name().equals(account))
-                .findFirst();
-    }
-
-    private Optional<JetStreamStats.StreamStats> find(String account, String stream) {
-        return find(account)
-                .flatMap(found -> here(found, false).stream()
-                        .filter(each -> each.info().config().name().equals(stream))
-                        .findFirst());
-    }
-
     @Override
-    public boolean hasAccount(String account) {
-        return find(account).isPresent();
-    }
-
-    @Override
-    public boolean hasStream(String account, String stream) {
-        return find(account, stream).isPresent();
-    }
-
-    @Override
-    public boolean hasConsumer(String account, String stream, String consumer) {
-        return find(account, stream)
-                .filter(found ->
-                        found.consumers().stream().anyMatch(each -> each.name().equals(consumer)))
-                .isPresent();
+    public boolean has(String account, String stream, String consumer) {
+        return jetStream.has(account, stream, consumer);
     }
 
     @Override

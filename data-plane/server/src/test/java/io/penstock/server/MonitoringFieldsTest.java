@@ -132,6 +132,8 @@ class MonitoringFieldsTest {
                 "jsz?accounts=1&streams=1&consumers=1&config=1|-|-",
                 "jsz?raft=1|-|-",
                 "healthz|-|-",
+                "healthz?account=A|-|-",
+                "healthz?account=A&stream=S&consumer=C|-|-",
                 "healthz?details=1|-|-"
             })
     void showsTheFieldsOfARealServer(String page, String onlyOurs, String onlyTheirs) throws Exception {
@@ -152,6 +154,8 @@ class MonitoringFieldsTest {
             "nonsense",
             "accountz?acc=Z",
             "healthz?stream=X",
+            "healthz?account=Z",
+            "healthz?account=A&stream=S&consumer=Z",
             "healthz?account=A&stream=Z",
             "healthz?account=A&stream=Z&details=1"
         }) {

@@ -115,6 +115,21 @@ class ReplicatedStreamsWireTest {
     }
 
     @Test
+    void healthzFindsAStreamOnItsLeaderAndItsFollowers() {
+        create("HEALTH");
+        Awaitility.await("all three have it").atMost(TestingNodes.PATIENCE).untilAsserted(() -> {
+            for (int i = 0; i < 3; i++) {
+                assertThat(nodes.node(i).get("healthz?account=A&stream=HEALTH").statusCode())
+                        .isEqualTo(200);
+                assertThat(nodes.node(i)
+                                .get("healthz?account=A&stream=HEALTH&consumer=none")
+                                .statusCode())
+                        .isEqualTo(404);
+            }
+        });
+    }
+
+    @Test
     void aNodeWhoseStoreWasRenamedStepsDownAndSaysSoUntilItIsBack() throws IOException, InterruptedException {
         create("R");
         nodes.awaitAcknowledged("three take it", 0, "R.1", "one");

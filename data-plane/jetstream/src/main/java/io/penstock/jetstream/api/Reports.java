@@ -67,6 +67,16 @@ public final class Reports {
         return null;
     }
 
+    /** Looks an account, its stream and that one's consumer up, as far as they are named. Nothing is described for it. */
+    public static boolean has(Host host, String accountName, String streamName, String consumerName) {
+        AccountRuntime account = host.enabled(accountName);
+        if (account == null || streamName.isEmpty()) {
+            return account != null;
+        }
+        StreamMachine stream = account.machine(streamName);
+        return stream != null && (consumerName.isEmpty() || stream.consumer(consumerName) != null);
+    }
+
     /**
      * The streams this node has a replica of and does not lead, as far as it has applied their logs.
      *
@@ -89,7 +99,6 @@ public final class Reports {
     private static JetStreamStats.StreamStats replica(Engine engine, StreamMachine stream) {
         return new JetStreamStats.StreamStats(
                 Views.replica(engine, stream),
-                stream.failure(),
                 stream.consumers().stream()
                         .map(consumer -> Views.replica(engine, stream, consumer))
                         .toList());
@@ -112,7 +121,6 @@ public final class Reports {
     private static JetStreamStats.StreamStats stream(StreamRuntime stream) {
         return new JetStreamStats.StreamStats(
                 Views.stream(stream, true, true, null, null),
-                stream.machine().failure(),
                 stream.consumers().stream()
                         .map(c -> Views.consumer(stream, c, true))
                         .toList());

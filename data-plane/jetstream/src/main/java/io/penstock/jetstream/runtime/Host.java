@@ -271,6 +271,12 @@ public final class Host {
         return accounts.computeIfAbsent(name, n -> new AccountRuntime(this, n));
     }
 
+    /** The account of this name, or null when it may not use JetStream. */
+    public AccountRuntime enabled(String name) {
+        AccountRuntime account = accounts.get(name);
+        return account == null || account.client() == null ? null : account;
+    }
+
     /** An account may use JetStream. */
     public void enable(String name, InternalClient client, JetStreamLimits limits) {
         account(name).enable(client, limits);

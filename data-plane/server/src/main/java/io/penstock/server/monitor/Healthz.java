@@ -84,11 +84,11 @@ final class Healthz {
             return null;
         }
         JetStreamSource jetStream = source.jetStream();
-        if (jetStream == null || !jetStream.hasAccount(account)) {
+        if (jetStream == null || !jetStream.has(account, "", "")) {
             return new Failure(
                     NOT_FOUND, "ACCOUNT", account, "", "", "JetStream account \"" + account + "\" not found");
         }
-        if (!stream.isEmpty() && !jetStream.hasStream(account, stream)) {
+        if (!stream.isEmpty() && !jetStream.has(account, stream, "")) {
             return new Failure(
                     NOT_FOUND,
                     "STREAM",
@@ -97,7 +97,7 @@ final class Healthz {
                     "",
                     "JetStream stream \"" + stream + "\" not found on account \"" + account + "\"");
         }
-        if (!consumer.isEmpty() && !jetStream.hasConsumer(account, stream, consumer)) {
+        if (!consumer.isEmpty() && !jetStream.has(account, stream, consumer)) {
             return new Failure(
                     NOT_FOUND,
                     "CONSUMER",

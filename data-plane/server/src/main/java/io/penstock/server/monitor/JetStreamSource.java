@@ -24,11 +24,8 @@ public interface JetStreamSource {
     /** What is wrong with the first stream that does not work, or null. */
     String failedStream();
 
-    boolean hasAccount(String account);
-
-    boolean hasStream(String account, String stream);
-
-    boolean hasConsumer(String account, String stream, String consumer);
+    /** Whether the account has JetStream, and the stream and its consumer lie here; an empty name asks for none. */
+    boolean has(String account, String stream, String consumer);
 
     /** Figures for metrics. */
     Totals totals();
