@@ -44,8 +44,7 @@ class RaftLeaseTest {
     }
 
     private String untilAnotherLeads(String than) {
-        List<String> others =
-                rig.nodes().stream().filter(node -> !node.equals(than)).toList();
+        List<String> others = others(rig, than);
         String[] found = {null};
         rig.until("another leader", () -> {
             for (String node : others) {
@@ -70,8 +69,7 @@ class RaftLeaseTest {
 
     /** Makes the engine of a node lead whose loop stands still; the term, once another has an entry of it. */
     private long elect(String node) {
-        List<String> others =
-                rig.nodes().stream().filter(other -> !other.equals(node)).toList();
+        List<String> others = others(rig, node);
         RaftGroup witness = rig.node(others.getFirst()).group;
         long before = rig.node(node).group.lastIndex();
         rig.until("the others follow it", () -> {
@@ -102,10 +100,7 @@ class RaftLeaseTest {
     @Test
     void aTermThatEndedBeforeTheLoopHeardOfItIsNotLed() {
         String first = leaderWithLease();
-        String slow = rig.nodes().stream()
-                .filter(node -> !node.equals(first))
-                .findFirst()
-                .orElseThrow();
+        String slow = others(rig, first).getFirst();
         holdUp(slow);
         long bygone = elect(slow);
         depose(slow);
@@ -134,10 +129,7 @@ class RaftLeaseTest {
             patient.commit(1);
             patient.untilAllHave(1);
             String first = patient.leaderWithLease();
-            String next = patient.nodes().stream()
-                    .filter(node -> !node.equals(first))
-                    .findFirst()
-                    .orElseThrow();
+            String next = others(patient, first).getFirst();
             patient.node(first).loop.execute(() -> {
                 var _ = patient.node(first).group.transferLeadership(next);
                 standStill();
@@ -168,10 +160,7 @@ class RaftLeaseTest {
             String first = patient.leaderWithLease();
             long term = patient.log(first).term();
             AtomicReference<CompletionStage<Void>> transfer = new AtomicReference<>();
-            String next = patient.nodes().stream()
-                    .filter(node -> !node.equals(first))
-                    .findFirst()
-                    .orElseThrow();
+            String next = others(patient, first).getFirst();
             patient.on(first, () -> transfer.set(patient.node(first).group.transferLeadership(next)));
             CompletableFuture<Void> outcome = transfer.get().toCompletableFuture();
             patient.until("the end of the transfer", outcome::isDone);
@@ -190,5 +179,9 @@ class RaftLeaseTest {
         rig.until("no lease", () -> !rig.log(first).holdsLease());
         cut = "";
         assertThat(rig.leaderWithLease()).isNotNull();
+    }
+
+    private static List<String> others(RaftRig rig, String than) {
+        return rig.nodes().stream().filter(node -> !node.equals(than)).toList();
     }
 }

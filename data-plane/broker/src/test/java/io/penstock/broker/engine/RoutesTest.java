@@ -122,12 +122,13 @@ class RoutesTest {
             TestingNodes.awaitInterest(nodes.get(0), "A", "svc");
             // The inbox is new with each request, so its interest must arrive before the request does.
             for (int i = 0; i < 200; i++) {
-                client.send("SUB _INBOX." + i + " 9\r\nUNSUB 9 1\r\nPUB svc _INBOX." + i + " 1\r\n?\r\n");
+                client.send(
+                        "SUB _INBOX." + i + " " + i + "\r\nUNSUB " + i + " 1\r\nPUB svc _INBOX." + i + " 1\r\n?\r\n");
                 assertThat(service.until("?\r\n")).isEqualTo("MSG svc 1 _INBOX." + i + " 1\r\n");
                 service.send("PUB _INBOX." + i + " 2\r\nok\r\n");
-                assertThat(client.until("ok\r\n")).isEqualTo("MSG _INBOX." + i + " 9 2\r\n");
+                assertThat(client.until("ok\r\n")).isEqualTo("MSG _INBOX." + i + " " + i + " 2\r\n");
             }
-            client.send("SUB _INBOX.none 9\r\nPUB nobody.there _INBOX.none 0\r\n\r\n");
+            client.send("SUB _INBOX.none 200\r\nPUB nobody.there _INBOX.none 0\r\n\r\n");
             assertThat(client.until("\r\n\r\n\r\n")).contains("NATS/1.0 503");
             service.exchange("UNSUB 1\r\n");
             TestingNodes.awaitNoInterest(nodes.get(0), "A", "svc");
