@@ -21,6 +21,7 @@ public final class TestingLog implements ReplicatedLog {
     private long applied;
     private long lastTimestamp;
     private long term;
+    private int asyncProposals;
     private boolean held;
     private boolean scheduled;
 
@@ -64,6 +65,17 @@ public final class TestingLog implements ReplicatedLog {
         System.arraycopy(entry, 0, copy, 0, length);
         pending.add(new Proposal(timestampNanos, copy, attachment));
         schedule();
+    }
+
+    @Override
+    public void propose(long timestampNanos, byte[] entry, int length, Object attachment, boolean async) {
+        asyncProposals += async ? 1 : 0;
+        propose(timestampNanos, entry, length, attachment);
+    }
+
+    /** How many entries were proposed as ones that need no force. */
+    public int asyncProposals() {
+        return asyncProposals;
     }
 
     /** Leaves proposals uncommitted until {@link #release}. */

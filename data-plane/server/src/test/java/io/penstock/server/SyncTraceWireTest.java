@@ -6,6 +6,7 @@ import io.penstock.server.TestingTrace.Call;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,14 +35,28 @@ class SyncTraceWireTest {
 
     @Test
     void nothingIsAcknowledgedBeforeItIsOnDisk() throws Exception {
-        List<Call> calls = trace("");
+        List<Call> calls = trace("", "default");
         assertThat(answers(calls)).hasSize(MESSAGES + 2);
         for (int i = 0; i < MESSAGES; i++) {
             assertThat(forcedBeforeItsAnswer(calls, i))
                     .as("message %d in %s", i, calls)
                     .isTrue();
         }
-        // A purge, and an acknowledgement that is to be confirmed.
+        assertPurgeAndConfirmedAckAreForced(calls);
+    }
+
+    @Test
+    void ofAnAsyncStreamOnlyTheMessagesAreAcknowledgedBeforeTheyAreForced() throws Exception {
+        List<Call> calls = trace("", "async");
+
+        assertThat(answers(calls)).hasSize(MESSAGES + 2);
+        // A checkpoint may force the journal between one write and its answer.
+        assertThat(IntStream.range(0, MESSAGES).filter(i -> forcedBeforeItsAnswer(calls, i)))
+                .hasSizeLessThan(MESSAGES / 2);
+        assertPurgeAndConfirmedAckAreForced(calls);
+    }
+
+    private static void assertPurgeAndConfirmedAckAreForced(List<Call> calls) {
         for (int i = MESSAGES; i < MESSAGES + 2; i++) {
             int from = answers(calls).get(i - 1).begun();
             int to = answers(calls).get(i).begun();
@@ -57,7 +72,7 @@ class SyncTraceWireTest {
 
     @Test
     void aServerThatForcesLaterIsFoundOut() throws Exception {
-        List<Call> calls = trace("sync_interval: \"1h\"");
+        List<Call> calls = trace("sync_interval: \"1h\"", "default");
         assertThat(answers(calls)).hasSize(MESSAGES + 2);
         for (int i = 0; i < MESSAGES; i++) {
             assertThat(forcedBeforeItsAnswer(calls, i)).isFalse();
@@ -80,7 +95,7 @@ class SyncTraceWireTest {
 
     // --- the trace ------------------------------------------------------------------------------------------------
 
-    private List<Call> trace(String more) throws Exception {
+    private List<Call> trace(String more, String persistMode) throws Exception {
         TestingTrace.assumePossible();
         Path file = Files.writeString(directory.resolve("node.conf"), """
                 listen: "127.0.0.1:-1"
@@ -88,7 +103,9 @@ class SyncTraceWireTest {
                 """.formatted(directory.resolve("store"), more));
         node = TestingNode.start(directory, "-c", file.toString());
         try (TestingNode.Client client = node.connect("")) {
-            client.request("$JS.API.STREAM.CREATE.S", "{\"name\":\"S\",\"subjects\":[\"s\"]}");
+            client.request(
+                    "$JS.API.STREAM.CREATE.S",
+                    "{\"name\":\"S\",\"subjects\":[\"s\"],\"persist_mode\":\"" + persistMode + "\"}");
             client.request(
                     "$JS.API.CONSUMER.CREATE.S.c",
                     "{\"stream_name\":\"S\",\"config\":{\"durable_name\":\"c\",\"ack_policy\":\"explicit\"}}");

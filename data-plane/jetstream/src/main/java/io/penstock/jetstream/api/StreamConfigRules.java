@@ -83,6 +83,7 @@ public final class StreamConfigRules {
         }
         durations(given, b);
         flags(given, b);
+        persistMode(given, b);
         StreamConfig config = b.build();
         config = subjects(config);
         sizes(config);
@@ -131,8 +132,6 @@ public final class StreamConfigRules {
             feature = "message schedules";
         } else if (c.allowBatched()) {
             feature = "fast batch publishing";
-        } else if (c.persistMode() == PersistMode.ASYNC) {
-            feature = "persist mode async";
         }
         if (feature != null) {
             throw invalid(feature + " not supported by this server");
@@ -234,8 +233,17 @@ public final class StreamConfigRules {
                 b.allowRollupHdrs(true).denyPurge(false);
             }
         }
-        if (c.persistMode() == PersistMode.DEFAULT) {
+    }
+
+    private static void persistMode(StreamConfig c, StreamConfig.Builder b) {
+        if (c.persistMode() != PersistMode.ASYNC) {
             b.persistMode(null);
+        } else if (c.storage() == StorageType.MEMORY) {
+            throw invalid("async persist mode is only supported on file storage");
+        } else if (c.numReplicas() > 1) {
+            throw invalid("async persist mode is not supported on replicated streams");
+        } else if (c.allowAtomic()) {
+            throw invalid("async persist mode is not supported with atomic batch publish");
         }
     }
 
@@ -346,7 +354,7 @@ public final class StreamConfigRules {
     private static Map<String, String> metadata(StreamConfig c) {
         Map<String, String> metadata = withoutOurs(c.metadata());
         boolean ttl = c.allowMsgTtl() || c.subjectDeleteMarkerTtl() > 0;
-        metadata.put(LEVEL, c.allowAtomic() ? "2" : ttl ? "1" : "0");
+        metadata.put(LEVEL, c.allowAtomic() || c.persistMode() == PersistMode.ASYNC ? "2" : ttl ? "1" : "0");
         return metadata;
     }
 
@@ -379,6 +387,9 @@ public final class StreamConfigRules {
         stays(before.denyPurge(), next.denyPurge(), "cancel deny purge");
         if (before.allowMsgTtl() && !next.allowMsgTtl()) {
             throw invalid("message TTL status can not be disabled");
+        }
+        if (next.persistMode() != before.persistMode()) {
+            throw invalid("stream configuration update can not change persist mode");
         }
         if (!next.sealed()) {
             return next;

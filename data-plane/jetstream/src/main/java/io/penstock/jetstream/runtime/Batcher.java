@@ -29,6 +29,9 @@ final class Batcher {
         private final List<Waiter> waiters = new ArrayList<>();
         private final List<Runnable> followers = new ArrayList<>();
 
+        /** Whether none of its records needs the disk forced: one that does has it forced for all. */
+        private boolean async = true;
+
         private Entry(int capacity) {
             bytes = new ByteWriter(capacity);
         }
@@ -49,8 +52,14 @@ final class Batcher {
             }
         }
 
-        List<Waiter> waiters() {
-            return waiters;
+        /** Tells all who wait that the entry may have been committed or not. */
+        void unknown(Throwable cause) {
+            waiters.forEach(waiter -> waiter.unknown(cause));
+        }
+
+        /** Tells all who wait that the entry is not in the log and never will be. */
+        void notProposed(Throwable cause) {
+            waiters.forEach(waiter -> waiter.notProposed(cause));
         }
 
         int length() {
@@ -109,6 +118,7 @@ final class Batcher {
 
     private void added(Entry entry, Waiter waiter) {
         entry.waiters.add(waiter);
+        entry.async = entry.async && waiter.async();
         if (entry.length() >= FULL_BYTES || entry.waiters.size() >= FULL_RECORDS) {
             full.add(entry);
             current = null;
@@ -151,7 +161,7 @@ final class Batcher {
         capacity = Math.max(FIRST_CAPACITY, Math.min(FULL_BYTES * 2, entry.length() * 2));
         inFlight++;
         last = entry;
-        log.propose(time, entry.bytes.array(), entry.length(), entry);
+        log.propose(time, entry.bytes.array(), entry.length(), entry, entry.async);
     }
 
     /** An entry of ours has its outcome. */
@@ -179,7 +189,7 @@ final class Batcher {
         }
         full.clear();
         current = null;
-        dropped.forEach(entry -> entry.waiters.forEach(w -> w.notProposed(cause)));
+        dropped.forEach(entry -> entry.notProposed(cause));
         dropped.forEach(entry -> entry.followers.forEach(Runnable::run));
     }
 }

@@ -225,20 +225,16 @@ public final class Engine implements ReplicatedLog.StateMachine, StreamSet.Liste
         }
         if (attachment instanceof Batcher.Entry entry) {
             batcher.settled();
-            entry.waiters().forEach(w -> tell(w, proposed, cause));
+            if (proposed) {
+                entry.unknown(cause);
+            } else {
+                entry.notProposed(cause);
+            }
             released.addAll(entry.followers());
         }
         batcher.abandon(cause);
         runReleased();
         host.flushClients();
-    }
-
-    private static void tell(Waiter waiter, boolean proposed, Throwable cause) {
-        if (proposed) {
-            waiter.unknown(cause);
-        } else {
-            waiter.notProposed(cause);
-        }
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.penstock.jetstream.runtime;
 
+import io.penstock.protocol.jetstream.PersistMode;
+
 /** What was published on its way into a stream: one message or a batch. Running it has its stream take it. On the loop. */
 interface Incoming extends Runnable, Waiter {
     StreamRuntime stream();
@@ -15,6 +17,11 @@ interface Incoming extends Runnable, Waiter {
 
     /** Lets it go; nobody is told. */
     void drop();
+
+    @Override
+    default boolean async() {
+        return stream().machine().config().persistMode() == PersistMode.ASYNC;
+    }
 
     @Override
     default void moving() {

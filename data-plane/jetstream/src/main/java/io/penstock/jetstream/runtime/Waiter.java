@@ -8,6 +8,11 @@ public interface Waiter {
     /** The record was applied; {@code result} is what {@code StreamSet.apply} answered. */
     void applied(Object result);
 
+    /** Whether the record may be applied once it is written, before it is forced to disk. */
+    default boolean async() {
+        return false;
+    }
+
     /** The record came to a stream that is on its way to another group: nothing changed. */
     default void moving() {
         unknown(new IllegalStateException("the stream is on its way to another group"));

@@ -37,6 +37,9 @@ class CrashCyclesTest {
                 join(load, threads);
                 server.start();
                 load.verify(server.url());
+                assertThat(load.lostUnforced(server.url()))
+                        .as("what is written outlives the process (seed %d)", seed)
+                        .isZero();
             }
         }
         report("SIGKILL", load);

@@ -13,6 +13,7 @@ import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerConfiguration;
+import io.nats.client.api.PersistMode;
 import io.nats.client.api.PublishAck;
 import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
@@ -39,6 +40,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 @SuppressWarnings("try")
 final class CrashWorkload {
     private static final String STREAM = "CRASH";
+
+    /** Shares the journal and its entries without having them forced: that must cost the other stream nothing. */
+    private static final String ASYNC_STREAM = "ASYNC";
+
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(60);
 
     /** The same under load: whoever waits when the server dies must not hold up the next cycle. */
@@ -56,6 +61,9 @@ final class CrashWorkload {
     private final AtomicBoolean stop = new AtomicBoolean();
     private int cycle;
 
+    /** The last sequence the async stream acknowledged; written by its publisher. */
+    private volatile long lastUnforced;
+
     int acknowledgedCount() {
         return acknowledged.size();
     }
@@ -72,6 +80,11 @@ final class CrashWorkload {
                     .name(STREAM)
                     .subjects("crash.>")
                     .storageType(StorageType.File)
+                    .build());
+            management.addStream(StreamConfiguration.builder()
+                    .name(ASYNC_STREAM)
+                    .persistMode(PersistMode.Async)
+                    .maxMessages(1_000)
                     .build());
             management.addOrUpdateConsumer(
                     STREAM,
@@ -91,6 +104,7 @@ final class CrashWorkload {
         return List.of(
                 Thread.ofPlatform().start(() -> untilCrash(url, this::publishOneByOne)),
                 Thread.ofPlatform().start(() -> untilCrash(url, this::publishManyInFlight)),
+                Thread.ofPlatform().start(() -> untilCrash(url, this::publishUnforced)),
                 Thread.ofPlatform().start(() -> untilCrash(url, this::consume)));
     }
 
@@ -136,6 +150,13 @@ final class CrashWorkload {
                 }
                 inFlight.clear();
             }
+        }
+    }
+
+    private void publishUnforced(Connection connection) throws IOException, JetStreamApiException {
+        JetStream stream = connection.jetStream();
+        while (!stop.get()) {
+            lastUnforced = stream.publish(ASYNC_STREAM, bytes("unforced")).getSeqno();
         }
     }
 
@@ -187,6 +208,14 @@ final class CrashWorkload {
             Map<Long, String> stored = readAll(connection, info.getStreamState().getLastSequence());
             acknowledged.forEach((sequence, value) ->
                     assertThat(stored.get(sequence)).as("message %d", sequence).isEqualTo(value));
+        }
+    }
+
+    /** After a restart: how many acknowledged messages are gone from the end of the async stream. */
+    long lostUnforced(String url) throws IOException, InterruptedException, JetStreamApiException {
+        try (Connection connection = connect(url, ANSWER_LIMIT)) {
+            StreamInfo info = connection.jetStreamManagement().getStreamInfo(ASYNC_STREAM);
+            return Math.max(0, lastUnforced - info.getStreamState().getLastSequence());
         }
     }
 
