@@ -79,6 +79,8 @@ class ReplicatedStreamsWireTest {
                     .contains("10008")
                     .doesNotContain("raft_group");
         }
+        assertThat(staleList(2, "a")).contains("\"name\":\"L\"");
+        assertThat(staleList(2, "b")).contains("\"total\":0").doesNotContain("raft_group");
         nodes.assertRefused(Duration.ofSeconds(2), "L.1", 2);
         nodes.start(0);
         nodes.awaitAcknowledged("two go on", 2, "L.1", "two");
@@ -352,5 +354,15 @@ class ReplicatedStreamsWireTest {
                                 .split("\"status\":\"ok\"", -1)
                                 .length
                         == 4);
+    }
+
+    private String staleList(int node, String user) throws IOException {
+        String headers = "NATS/1.0\r\nPenstock-Consistency: stale\r\n\r\n";
+        try (TestingNode.Client client =
+                nodes.node(node).connect(",\"user\":\"" + user + "\",\"pass\":\"" + user + "\"")) {
+            client.send("SUB list 1\r\nHPUB $JS.API.STREAM.LIST list " + headers.length() + " " + headers.length()
+                    + "\r\n" + headers + "\r\n");
+            return client.await("{");
+        }
     }
 }

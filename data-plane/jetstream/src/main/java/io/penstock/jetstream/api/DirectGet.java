@@ -22,9 +22,7 @@ import org.agrona.collections.LongArrayList;
 final class DirectGet {
     private static final int MOST_SUBJECTS = 1024;
 
-    /** A header of ours: with this value a replica answers only once it has everything acknowledged before. */
-    private static final String CONSISTENCY = "Penstock-Consistency";
-
+    /** Asked for this consistency, a replica answers only once it has everything acknowledged before. */
     private static final String LINEARIZABLE = "linearizable";
 
     private final JetStreamOptions options;
@@ -62,7 +60,7 @@ final class DirectGet {
 
     /** The log to be asked first, when the request wants to see everything acknowledged before it; otherwise null. */
     private static RaftGroup linearizable(ApiCall call, Engine engine) {
-        if (call.headers().length == 0 || !LINEARIZABLE.equals(Headers.value(call.headers(), CONSISTENCY))) {
+        if (!LINEARIZABLE.equals(call.consistency())) {
             return null;
         }
         return engine.log() instanceof RaftGroup group ? group : null;

@@ -64,7 +64,7 @@ final class StreamApi {
         this.host = host;
         this.machine = machine;
         this.groups = groups;
-        this.lists = new StreamLists(host, machine, board, peers);
+        this.lists = new StreamLists(host, machine, board, peers, nodes);
         this.standing = standing;
         this.nodes = nodes;
         this.placing = placing;
@@ -98,7 +98,7 @@ final class StreamApi {
             case "UPDATE" -> led(call, UPDATE_TYPE, () -> update(call, name));
             case "DELETE" -> led(call, "stream_delete_response", () -> delete(call, name));
             case "NAMES" -> led(call, "stream_names_response", () -> lists.names(call));
-            case "LIST" -> led(call, "stream_list_response", () -> lists.list(call));
+            case "LIST" -> list(call);
             // The metadata's leader brings it in, by what a node alone does.
             case "RESTORE" -> !machine.leading() && led(call, "stream_restore_response", () -> {});
             case "CANCEL_MOVE" -> led(call, CANCEL_TYPE, () -> cancelMove(call, name));
@@ -140,6 +140,15 @@ final class StreamApi {
             complainWithoutLeader(call, type);
         }
         return true;
+    }
+
+    /** Who takes a stale list gets it from every node's own metadata while nobody leads that. */
+    private boolean list(ApiCall call) throws InvalidJsonException {
+        if (StreamLists.takesStale(call) && standing.leaderless()) {
+            lists.list(call);
+            return true;
+        }
+        return led(call, "stream_list_response", () -> lists.list(call));
     }
 
     private void ledNow(ApiCall call, String type, Answer answer) {

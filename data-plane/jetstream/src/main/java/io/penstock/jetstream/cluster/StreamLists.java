@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.api.ClusterBodies;
+import io.penstock.jetstream.api.ClusterViews;
 import io.penstock.jetstream.api.Responder;
 import io.penstock.jetstream.api.Views;
 import io.penstock.jetstream.runtime.AccountRuntime;
@@ -12,8 +13,12 @@ import io.penstock.jetstream.runtime.Host;
 import io.penstock.jetstream.runtime.StreamAssignment;
 import io.penstock.jetstream.runtime.StreamRuntime;
 import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.ClusterInfo;
+import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
+import io.penstock.protocol.jetstream.PeerInfo;
+import io.penstock.protocol.jetstream.StreamInfo;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -29,12 +34,14 @@ final class StreamLists {
     private final MetaMachine machine;
     private final StatusBoard board;
     private final Peers peers;
+    private final Nodes nodes;
 
-    StreamLists(Host host, MetaMachine machine, StatusBoard board, Peers peers) {
+    StreamLists(Host host, MetaMachine machine, StatusBoard board, Peers peers, Nodes nodes) {
         this.host = host;
         this.machine = machine;
         this.board = board;
         this.peers = peers;
+        this.nodes = nodes;
         peers.on("infos", (peer, question) -> infos(question));
     }
 
@@ -93,24 +100,30 @@ final class StreamLists {
         Responder.ok(call, "stream_names_response", fields);
     }
 
+    /** Whether who asks would rather have what is known without leaders than an error or {@code missing}. */
+    static boolean takesStale(ApiCall call) {
+        return "stale".equals(call.consistency());
+    }
+
     void list(ApiCall call) throws InvalidJsonException {
         ClusterBodies.Paged asked = ClusterBodies.optional(
                 call, ClusterBodies.Paged.class, host.options().strict());
         List<StreamAssignment> all = matching(call, asked.subject());
         int from = Math.clamp(asked.offset(), 0, all.size());
-        List<String> wanted = all.subList(from, Math.min(all.size(), from + Views.LIST_PAGE)).stream()
-                .map(StreamAssignment::stream)
-                .toList();
+        List<StreamAssignment> onPage = all.subList(from, Math.min(all.size(), from + Views.LIST_PAGE));
+        List<String> wanted = onPage.stream().map(StreamAssignment::stream).toList();
         gather(call.account().name(), wanted, found -> {
             ObjectNode fields = page(all.size(), from, Views.LIST_PAGE);
             ArrayNode list = fields.putArray("streams");
             List<String> missing = new ArrayList<>();
-            for (String name : wanted) {
-                JsonNode one = found.get(name);
-                if (one == null) {
-                    missing.add(name);
-                } else {
+            for (StreamAssignment stream : onPage) {
+                JsonNode one = found.get(stream.stream());
+                if (one != null) {
                     list.add(one);
+                } else if (takesStale(call)) {
+                    list.add(withoutLeader(stream));
+                } else {
+                    missing.add(stream.stream());
                 }
             }
             if (!missing.isEmpty()) {
@@ -119,6 +132,27 @@ final class StreamLists {
             Responder.ok(call, "stream_list_response", fields);
             host.soon();
         });
+    }
+
+    /** A stream as the metadata has it: no state and no leader, and which of its nodes can be reached from here. */
+    private ObjectNode withoutLeader(StreamAssignment stream) {
+        String solo = StreamGroups.soloNode(stream.group());
+        GroupEntry group = machine.state().group(stream.group());
+        List<String> members = solo != null ? List.of(solo) : group == null ? List.of() : group.target();
+        List<PeerInfo> replicas = members.stream()
+                .sorted()
+                .map(node -> new PeerInfo(node, false, !nodes.online(node), 0, 0, ClusterViews.shortName(node)))
+                .toList();
+        ClusterInfo cluster = new ClusterInfo(
+                host.options().clusterName(), solo == null ? stream.group() : "", "", null, false, "", replicas, null);
+        StreamInfo info = new StreamInfo(
+                stream.config(),
+                GoTime.instant(stream.created()),
+                null,
+                host.options().domain(),
+                cluster,
+                GoTime.instant(host.loop().now()));
+        return JetStreamJson.tree(info).without("state");
     }
 
     /** Asks whoever leads them for streams. */

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.runtime;
 
 import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.jetstream.state.Headers;
 
 /**
  * A request to the API.
@@ -18,6 +19,11 @@ public record ApiCall(
         byte[] body,
         MessageOrigin origin,
         long heard) {
+    /** How new the answer is asked to be, by the header {@code Penstock-Consistency}; null when nothing is asked. */
+    public String consistency() {
+        return headers.length == 0 ? null : Headers.value(headers, "Penstock-Consistency");
+    }
+
     /** The token of the subject that names a stream, as it stands there; null when there is none. */
     static String stream(String subject) {
         String[] tokens = subject.split("\\.", -1);
