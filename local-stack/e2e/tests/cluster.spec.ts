@@ -4,7 +4,7 @@ import { expect, test } from '../support/tenants.ts';
 test.describe.configure({ mode: 'serial' });
 
 interface Seen {
-  nodes: { name: string; state: string }[];
+  nodes: { name: string; zone: string; state: string }[];
   groups: { streams: string[]; margin: number | null; cluster: { leader: string | null } | null }[];
 }
 
@@ -19,6 +19,9 @@ test('the margin of a stream goes down with each node that is lost and comes bac
   // Not the one the CLI and the console's own reading go to first.
   const before = await owner.call<Seen>('GET', `/accounts/${owner.account}/cluster`);
   const [, second, lost] = before.nodes.map((entry) => entry.name).sort() as [string, string, string];
+  const streams = `/accounts/${owner.account}/streams`;
+  const zone = before.nodes.find((entry) => entry.name === lost)?.zone;
+  await owner.call('POST', streams, { name: 'ALONE', subjects: ['alone.>'], num_replicas: 1, placement: { tags: [`az:${zone}`] } });
   node('kill', lost);
   try {
     await expect(page.getByRole('listitem').filter({ hasText: lost })).toContainText('gone', { timeout: 120_000 });
@@ -26,7 +29,17 @@ test('the margin of a stream goes down with each node that is lost and comes bac
     await expect(page.getByText(/No replica to spare for/)).toBeVisible();
     await expect.poll(async () => (await owner.nats('req', 'safe.a', 'with two nodes')).output, { timeout: 120_000 }).toContain('"stream":"SAFE"');
 
+    await expect(() => expect(owner.call('GET', streams)).rejects.toThrow(/ALONE has no leader/)).toPass({ timeout: 120_000 });
+    await owner.goto('/streams');
+    await expect(page.getByRole('row', { name: /ALONE/ })).toContainText('offline');
+    await expect(row).toHaveCount(1);
+
     node('kill', second);
+    await expect(row).toContainText('lost', { timeout: 120_000 });
+    await owner.goto('/cluster');
+    await expect(page.getByText(/streams cannot be written/)).toBeVisible();
+    await expect(page.getByRole('listitem').filter({ hasText: second })).toContainText('gone');
+    await expect(page.getByText(/3 nodes in 3 zones/)).toBeVisible();
     await owner.goto('/streams/SAFE');
     await expect(page.getByText('No quorum', { exact: true }).first()).toBeVisible({ timeout: 120_000 });
     await expect(owner.call('PATCH', `/accounts/${owner.account}/streams/SAFE`, { description: 'late' })).rejects.toThrow(/has no quorum/);
@@ -38,4 +51,6 @@ test('the margin of a stream goes down with each node that is lost and comes bac
   await expect(page.getByRole('listitem').filter({ hasText: lost })).toContainText('serving', { timeout: 120_000 });
   await expect(row).toContainText('+1', { timeout: 120_000 });
   await expect(page.getByText(/No replica to spare for/)).toBeHidden();
+  await expect(page.getByText(/cannot be written/)).toBeHidden();
+  await owner.nats('stream', 'rm', 'ALONE', '--force');
 });

@@ -143,7 +143,7 @@ export function useStreams(account: string) {
     queryFn: async () =>
       body(
         await api.GET('/v1/accounts/{account}/streams', {
-          params: { path: { account }, query: { 'page[size]': ALL } },
+          params: { path: { account }, query: { 'page[size]': ALL, allow_stale: true } },
         }),
       ),
     refetchInterval,

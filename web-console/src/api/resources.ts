@@ -83,7 +83,7 @@ export function useOperations(account: string) {
 }
 
 export function useKvBuckets(account: string) {
-  return useList(['kv', account], async () => body(await api.GET('/v1/accounts/{account}/kv', { params: { path: { account }, query: ALL } })).data);
+  return useList(['kv', account], async () => body(await api.GET('/v1/accounts/{account}/kv', { params: { path: { account }, query: { ...ALL, allow_stale: true } } })).data);
 }
 
 export function useKvBucket(account: string, bucket: string) {
@@ -116,7 +116,7 @@ export function useKvHistory(account: string, bucket: KvBucket, key: string) {
 }
 
 export function useObjectBuckets(account: string) {
-  return useList(['objects', account], async () => body(await api.GET('/v1/accounts/{account}/objects', { params: { path: { account }, query: ALL } })).data);
+  return useList(['objects', account], async () => body(await api.GET('/v1/accounts/{account}/objects', { params: { path: { account }, query: { ...ALL, allow_stale: true } } })).data);
 }
 
 export function useObjectBucket(account: string, bucket: string) {

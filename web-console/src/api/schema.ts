@@ -4555,7 +4555,7 @@ export interface components {
         /** @description A node that carries a replica of a stream of the account. */
         ClusterNode: {
             name: string;
-            /** @description Value of its tag `az:…`; null where it has none. */
+            /** @description Value of its tag `az:…`; null where it has none, or was gone before it was first asked. */
             zone: string | null;
             /** @description Of its server; null when it did not answer. */
             version: string | null;
@@ -4586,7 +4586,7 @@ export interface components {
             size: number;
             /**
              * Format: int64
-             * @description How many more replicas may be lost before writes stop: 0 when the next loss stops them, -1 once they have stopped, null for one replica alone.
+             * @description How many more replicas may be lost before writes stop: 0 when the next loss stops them, -1 once they have stopped, null for one replica alone that works.
              */
             margin: number | null;
             cluster: components["schemas"]["ClusterInfo"] | null;
@@ -4681,6 +4681,8 @@ export interface components {
         Permanent: boolean;
         /** @description When a deleted stream of this name can still be restored, delete that for good first. Otherwise: 409 already_exists. */
         ReplaceDeleted: boolean;
+        /** @description Without it the list is 503 `unavailable` while a stream or bucket of the account has no leader. With it such a one is listed with `cluster.leader` null; its counts are not known and given as 0, and without a quorum of the cluster the list may be old. For showing, not for deciding. */
+        AllowStale: boolean;
     };
     requestBodies: never;
     headers: never;
@@ -5948,6 +5950,8 @@ export interface operations {
                 "page[after]"?: components["parameters"]["PageAfter"];
                 /** @description Only streams that keep this subject. */
                 subject?: string;
+                /** @description Without it the list is 503 `unavailable` while a stream or bucket of the account has no leader. With it such a one is listed with `cluster.leader` null; its counts are not known and given as 0, and without a quorum of the cluster the list may be old. For showing, not for deciding. */
+                allow_stale?: components["parameters"]["AllowStale"];
             };
             header?: never;
             path: {
@@ -8658,6 +8662,8 @@ export interface operations {
             query?: {
                 "page[size]"?: components["parameters"]["PageSize"];
                 "page[after]"?: components["parameters"]["PageAfter"];
+                /** @description Without it the list is 503 `unavailable` while a stream or bucket of the account has no leader. With it such a one is listed with `cluster.leader` null; its counts are not known and given as 0, and without a quorum of the cluster the list may be old. For showing, not for deciding. */
+                allow_stale?: components["parameters"]["AllowStale"];
             };
             header?: never;
             path: {
@@ -9014,6 +9020,8 @@ export interface operations {
             query?: {
                 "page[size]"?: components["parameters"]["PageSize"];
                 "page[after]"?: components["parameters"]["PageAfter"];
+                /** @description Without it the list is 503 `unavailable` while a stream or bucket of the account has no leader. With it such a one is listed with `cluster.leader` null; its counts are not known and given as 0, and without a quorum of the cluster the list may be old. For showing, not for deciding. */
+                allow_stale?: components["parameters"]["AllowStale"];
             };
             header?: never;
             path: {

@@ -29,7 +29,7 @@ function ofStream(stream: Stream): Look[] {
   if (replicas.state === 'lost' || replicas.state === 'bare') {
     const lost = replicas.state === 'lost';
     const short = replicas.replicas
-      .filter((replica) => replica.state === 'behind' || replica.state === 'lost')
+      .filter((replica) => replica.state === 'lost' || (replica.state === 'behind' && !lost))
       .map((replica) => (replica.state === 'lost' ? `${replica.name} is gone` : `${replica.name} is ${count(replica.lag)} entries behind`));
     found.push({ state: lost ? 'fault' : 'watch', word: lost ? 'No quorum: writing is refused' : 'No replica to spare', name: stream.name, more: short.join(', '), to });
   }

@@ -33,6 +33,11 @@ export function quorum(replicas: number, cluster: ClusterInfo | null | undefined
   return { ...serving, means: `${serving.means} It is being copied to ${replicas === 1 ? 'one replica' : `${replicas} replicas`}.` };
 }
 
+/** Whether nobody leads the stream: a list then knows nothing of what it holds. */
+export function leaderless(cluster: ClusterInfo | null | undefined): boolean {
+  return !cluster?.leader && Boolean(cluster?.replicas?.length);
+}
+
 function ofServing(replicas: number, cluster: ClusterInfo | null | undefined): Quorum {
   const known: ReplicaView[] = [];
   if (cluster?.leader) known.push({ name: cluster.leader, state: 'leader', lag: '0', heard: null });
@@ -44,6 +49,9 @@ function ofServing(replicas: number, cluster: ClusterInfo | null | undefined): Q
   }
   known.sort((a, b) => a.name.localeCompare(b.name));
   const size = Math.max(replicas, known.length);
+  if (size <= 1 && leaderless(cluster)) {
+    return { size: 1, replicas: known, margin: -1, state: 'lost', word: 'offline', means: 'Its one replica does not answer: the stream waits until that node is back.' };
+  }
   if (size <= 1) {
     return { size: 1, replicas: known, margin: 0, state: 'solo', word: 'R1', means: 'One replica: if its node is down, the stream waits until the node is back.' };
   }

@@ -8,6 +8,7 @@ import type { Account, Consumer, Stream } from '../api/types';
 import { jetStream, storageLimit } from '../lib/account-words';
 import { useHere } from '../frame/here';
 import { big, bytes, count, fitCount, fromNow, plural, rate, share, shortCount } from '../lib/format';
+import { leaderless } from '../lib/quorum';
 import { consumerFinding } from '../lib/stream-words';
 import { useNow } from '../lib/use-now';
 import { useRates } from '../lib/use-rates';
@@ -201,7 +202,8 @@ export function OverviewPage() {
   const streams = useStreams(id);
   const audit = useAudit(here.org.id, {});
   const list = useMemo(() => streams.data?.data ?? [], [streams.data]);
-  const { lags, at: lagsAt } = useLags(id, list);
+  const led = useMemo(() => list.filter((stream) => !leaderless(stream.cluster)), [list]);
+  const { lags, at: lagsAt } = useLags(id, led);
   const consumers = useMemo(() => lags.flatMap((lag) => lag.consumers), [lags]);
   const data = account.data;
   const changes = audit.data?.pages[0]?.data.slice(0, 6) ?? [];
@@ -255,7 +257,7 @@ export function OverviewPage() {
       {streams.data ? (
         list.length ? (
           <div style={{ paddingBottom: 22 }}>
-            <AccountGauge account={id} streams={list} readAt={streams.dataUpdatedAt} limits={data} lags={lags} lagsAt={lagsAt} />
+            {led.length ? <AccountGauge account={id} streams={led} readAt={streams.dataUpdatedAt} limits={data} lags={lags} lagsAt={lagsAt} /> : null}
           </div>
         ) : (
           <Empty title="No stream yet">

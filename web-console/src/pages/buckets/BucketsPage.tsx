@@ -8,8 +8,10 @@ import { useDenied } from '../../frame/permissions';
 import type { BucketKind } from '../../lib/bucket-model';
 import { durationShort, parseDuration } from '../../lib/duration';
 import { bytes, count, exactBytes, plural } from '../../lib/format';
+import { leaderless } from '../../lib/quorum';
 import { Button, ButtonLink } from '../../ui/Button';
 import { Command } from '../../ui/Copy';
+import { Held } from '../../ui/Held';
 import { KeysHint } from '../../ui/KeysHint';
 import { Listing } from '../../ui/Listing';
 import { PageHead } from '../../ui/Page';
@@ -34,6 +36,11 @@ export function ObjectsPage() {
 
 const nameOf = (bucket: Bucket) => bucket.name;
 
+function BucketMark({ bucket }: { bucket: Bucket }) {
+  if (leaderless(bucket.cluster)) return <StateMark state="fault" hidden="No leader" />;
+  return 'sealed' in bucket && bucket.sealed ? <StateMark state="held" hidden="Sealed" /> : <StateMark state="steady" hidden="Works" />;
+}
+
 function Buckets({ account, kind, query }: { account: string; kind: BucketKind; query: UseQueryResult<Bucket[]> }) {
   const spec = KINDS[kind];
   const navigate = useNavigate();
@@ -41,6 +48,8 @@ function Buckets({ account, kind, query }: { account: string; kind: BucketKind; 
   const filter = useRef<HTMLInputElement>(null);
   const [wanted, setWanted] = useState('');
   const all = query.data ?? [];
+  const unled = all.filter((bucket) => leaderless(bucket.cluster)).length;
+  const held = unled ? `${count(unled)} without a leader` : `${bytes(all.reduce((sum, bucket) => sum + bucket.bytes, 0))} stored`;
   const rows = all.filter((bucket) => bucket.name.toLowerCase().includes(wanted.toLowerCase()));
   const open = useCallback((bucket: Bucket) => void navigate({ to: spec.detail, params: { account, bucket: bucket.name } }), [navigate, spec.detail, account]);
   const active = useTableKeys({ rows, id: nameOf, onOpen: open, copy: nameOf, filter });
@@ -57,7 +66,7 @@ function Buckets({ account, kind, query }: { account: string; kind: BucketKind; 
   );
   return (
     <>
-      <PageHead tab={spec.plural} title={spec.plural} facts={query.data ? <span>{plural(all.length, 'bucket')}, {bytes(all.reduce((sum, bucket) => sum + bucket.bytes, 0))} stored</span> : null} actions={create} />
+      <PageHead tab={spec.plural} title={spec.plural} facts={query.data ? <span>{plural(all.length, 'bucket')}, {held}</span> : null} actions={create} />
       <Listing
         query={query}
         what={spec.plural}
@@ -102,7 +111,7 @@ function Buckets({ account, kind, query }: { account: string; kind: BucketKind; 
                     <tr key={bucket.name} id={`row-${bucket.name}`} className={active === bucket.name ? 'at-keys' : undefined} onClick={() => open(bucket)}>
                       <td>
                         <span className="line">
-                          <StateMark state={'sealed' in bucket && bucket.sealed ? 'held' : 'steady'} hidden={'sealed' in bucket && bucket.sealed ? 'Sealed' : 'Works'} />
+                          <BucketMark bucket={bucket} />
                           <Link className="resource" to={spec.detail} params={{ account, bucket: bucket.name }} onClick={(event) => event.stopPropagation()}>
                             {bucket.name}
                           </Link>
@@ -111,9 +120,11 @@ function Buckets({ account, kind, query }: { account: string; kind: BucketKind; 
                       <td className="ink3 from-desk from-1060 aside-cell" title={bucket.description || undefined}>
                         <div className="cut">{bucket.description}</div>
                       </td>
-                      {'values' in bucket ? <td className={bucket.values ? 'num' : 'num ink3'}>{count(bucket.values)}</td> : null}
+                      {'values' in bucket ? <td className={bucket.values ? 'num' : 'num ink3'}><Held cluster={bucket.cluster}>{count(bucket.values)}</Held></td> : null}
                       <td className="num">
-                        <Exact value={bytes(bucket.bytes)} exact={exactBytes(bucket.bytes)} className={bucket.bytes ? '' : 'ink3'} />
+                        <Held cluster={bucket.cluster}>
+                          <Exact value={bytes(bucket.bytes)} exact={exactBytes(bucket.bytes)} className={bucket.bytes ? '' : 'ink3'} />
+                        </Held>
                         {bucket.max_bytes > 0 ? <span className="ink3"> of {bytes(bucket.max_bytes)}</span> : null}
                       </td>
                       {'history' in bucket ? <td className="num from-desk">{bucket.history}</td> : null}

@@ -67,7 +67,7 @@ function Detail({ account, cluster }: { account: string; cluster: Cluster }) {
         facts={
           <>
             <span>
-              {plural(cluster.nodes.length, 'node')} {zones.some((zone) => zone.name !== null) ? `in ${plural(zones.length, 'zone')}` : ''} {cluster.nodes.length === 1 ? 'carries' : 'carry'} your streams
+              {plural(cluster.nodes.length, 'node')} {zones.every((zone) => zone.name !== null) ? `in ${plural(zones.length, 'zone')}` : ''} {cluster.nodes.length === 1 ? 'carries' : 'carry'} your streams
             </span>
             <span>{plural(cluster.groups.length, 'group')}</span>
           </>
@@ -77,7 +77,8 @@ function Detail({ account, cluster }: { account: string; cluster: Cluster }) {
         <Note tone="fault" title={`${plural(streams(lost), 'stream')} cannot be written: fewer than a majority of the replicas are there.`}>
           Nothing that was acknowledged is lost. Writes go on once a majority is back; clients that publish get no answer until then.
         </Note>
-      ) : bare.length ? (
+      ) : null}
+      {bare.length ? (
         <Note tone="watch" title={`No replica to spare for ${plural(streams(bare), 'stream')}.`}>
           Writes go on. One more loss stops them until a node is back{gone.length ? `: ${gone.map((node) => node.name).join(', ')} ${gone.length === 1 ? 'is' : 'are'} gone` : ' or a replica has caught up'}.
         </Note>

@@ -28,6 +28,19 @@ it('says what a lost quorum means, on the cluster page and on the stream', async
   expect(within(screen.getByRole('list', { name: 'Replicas' })).getAllByText('Gone')).toHaveLength(2);
 });
 
+it('lists a stream whose only node is gone as offline, without figures', async () => {
+  const state = freightState();
+  const orders = state.streams.get('ORDERS');
+  if (!orders) throw new Error('the seed has ORDERS');
+  orders.stream.num_replicas = 1;
+  orders.stream.cluster = { name: 'eu-central-1', leader: null, raft_group: null, replicas: [{ name: 'eu-a-1', current: false, offline: true }] };
+  renderApp(`${A}/streams`, state);
+  expect(await screen.findByText(/1 without a leader/)).toBeTruthy();
+  const row = screen.getByRole('row', { name: /offline/ });
+  expect(row.textContent).toContain('ORDERS');
+  expect(row.textContent).not.toMatch(/\d\s?[KMG]?B/);
+});
+
 it('shows leader, zones and margin on the stream page', async () => {
   renderApp(`${A}/streams/ORDERS`, freightState());
   const replicas = await screen.findByRole('list', { name: 'Replicas' });

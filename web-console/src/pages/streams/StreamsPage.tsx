@@ -6,6 +6,7 @@ import { useStreams } from '../../api/queries';
 import type { Stream } from '../../api/types';
 import type { StreamSort, StreamsSearch } from '../../router';
 import { big, bytes, count, exactBytes, exactTime, fromNow, plural, rate, shortCount } from '../../lib/format';
+import { leaderless } from '../../lib/quorum';
 import { usePrefs } from '../../lib/prefs';
 import { retentionWords, streamFinding } from '../../lib/stream-words';
 import { closest } from '../../lib/subject';
@@ -14,6 +15,7 @@ import { useRates } from '../../lib/use-rates';
 import { Command } from '../../ui/Copy';
 import { ErrorPanel } from '../../ui/ErrorPanel';
 import { Views } from '../../ui/Field';
+import { Held } from '../../ui/Held';
 import { KeysHint } from '../../ui/KeysHint';
 import { PageHead } from '../../ui/Page';
 import { QuorumMark } from '../../ui/QuorumMark';
@@ -29,7 +31,7 @@ const nameOf = (stream: Stream) => stream.name;
 
 const VIEW: Record<NonNullable<StreamsSearch['view']>, (stream: Stream) => boolean> = {
   workqueue: (stream) => stream.retention === 'workqueue',
-  idle: (stream) => stream.state.consumer_count === 0,
+  idle: (stream) => !leaderless(stream.cluster) && stream.state.consumer_count === 0,
 };
 
 const SORT: Record<StreamSort, (a: Stream, b: Stream) => number> = {
@@ -78,7 +80,7 @@ export function StreamsPage() {
   const filter = useRef<HTMLInputElement>(null);
   const all = useMemo(() => query.data?.data ?? [], [query.data]);
   const rows = useMemo(() => arrange(all, search), [all, search]);
-  const counters = useMemo(() => new Map(all.map((stream) => [stream.name, big(stream.state.last_seq)])), [all]);
+  const counters = useMemo(() => new Map(all.filter((stream) => !leaderless(stream.cluster)).map((stream) => [stream.name, big(stream.state.last_seq)])), [all]);
   const rates = useRates(`streams/${account}`, counters, query.dataUpdatedAt);
   const sort = search.sort ?? 'name';
 
@@ -98,6 +100,7 @@ export function StreamsPage() {
   const active = useTableKeys({ rows, id: nameOf, onOpen: open, copy: nameOf, filter });
 
   const totals = all.reduce((sum, stream) => ({ messages: sum.messages + big(stream.state.messages), bytes: sum.bytes + BigInt(stream.state.bytes) }), { messages: 0n, bytes: 0n });
+  const unled = all.filter((stream) => leaderless(stream.cluster)).length;
   const stale = Boolean(query.error && query.data);
 
   return (
@@ -108,7 +111,7 @@ export function StreamsPage() {
         facts={
           query.data ? (
             <span>
-              {plural(all.length, 'stream')}, {shortCount(totals.messages)} messages, {bytes(totals.bytes)} stored
+              {plural(all.length, 'stream')}, {unled ? `${count(unled)} without a leader` : `${shortCount(totals.messages)} messages, ${bytes(totals.bytes)} stored`}
             </span>
           ) : null
         }
@@ -224,7 +227,7 @@ export function StreamsPage() {
                           </Link>
                         </span>
                         <div className="only-phone tiny ink3" style={{ paddingLeft: 18 }}>
-                          {bytes(stream.state.bytes)}
+                          <Held cluster={stream.cluster}>{bytes(stream.state.bytes)}</Held>
                           {measured === null ? '' : `, ${rate(measured)} in`}
                         </div>
                       </td>
@@ -239,27 +242,31 @@ export function StreamsPage() {
                       </td>
                       <td className="ink2 nowrap from-desk from-wide">{retentionWords(stream)}</td>
                       <td className={stream.state.messages === '0' ? 'num ink3' : 'num'}>
-                        {count(stream.state.messages)}
+                        <Held cluster={stream.cluster}>{count(stream.state.messages)}</Held>
                         <div className="only-phone">
                           <QuorumMark replicas={stream.num_replicas} cluster={stream.cluster} />
                         </div>
                       </td>
                       <td className="num from-desk">
-                        <Exact value={bytes(stream.state.bytes)} exact={exactBytes(stream.state.bytes)} className={stream.state.bytes === 0 ? 'ink3' : ''} />
+                        <Held cluster={stream.cluster}>
+                          <Exact value={bytes(stream.state.bytes)} exact={exactBytes(stream.state.bytes)} className={stream.state.bytes === 0 ? 'ink3' : ''} />
+                        </Held>
                       </td>
                       <td className={measured ? 'num from-desk' : 'num from-desk ink3'} title={measured === null ? 'Measured after the second read' : 'Measured over the last 30 s'}>
                         {measured === null ? '–' : rate(measured)}
                       </td>
-                      <td className={stream.state.consumer_count === 0 ? 'num ink3 from-desk from-1060' : 'num from-desk from-1060'}>{count(stream.state.consumer_count)}</td>
+                      <td className={stream.state.consumer_count === 0 ? 'num ink3 from-desk from-1060' : 'num from-desk from-1060'}><Held cluster={stream.cluster}>{count(stream.state.consumer_count)}</Held></td>
                       <td className="from-desk">
                         <QuorumMark replicas={stream.num_replicas} cluster={stream.cluster} />
                       </td>
                       <td className="num ink3 from-desk from-wide">
-                        {stream.state.last_time && stream.state.last_seq !== '0' ? (
-                          <Exact value={fromNow(stream.state.last_time, now)} exact={exactTime(stream.state.last_time, zone)} />
-                        ) : (
-                          'never'
-                        )}
+                        <Held cluster={stream.cluster}>
+                          {stream.state.last_time && stream.state.last_seq !== '0' ? (
+                            <Exact value={fromNow(stream.state.last_time, now)} exact={exactTime(stream.state.last_time, zone)} />
+                          ) : (
+                            'never'
+                          )}
+                        </Held>
                       </td>
                     </tr>
                   );

@@ -32,6 +32,7 @@ final class BrokerErrors {
             case 10026 -> of(ErrorCode.BROKER_REJECTED, "The account or stream may not have more consumers.");
             case 10039 -> of(ErrorCode.UNAVAILABLE, "JetStream is off for this account.");
             case 10008, 10076 -> of(ErrorCode.UNAVAILABLE, "The broker is not ready. Try again in a moment.");
+            case 10118 -> of(ErrorCode.UNAVAILABLE, "The stream is offline. Try again when one of its nodes is back.");
             // The broker marks many refused configurations as 500; a code of its own means that it understood and said
             // no.
             default ->

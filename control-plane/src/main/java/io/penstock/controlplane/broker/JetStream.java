@@ -35,6 +35,8 @@ public class JetStream {
 
     private static final Duration ASKED_GAP = Duration.ofMillis(250);
 
+    private static final Map<String, String> STALE = Map.of("Penstock-Consistency", "stale");
+
     @Inject
     Broker broker;
 
@@ -104,18 +106,41 @@ public class JetStream {
         return answer;
     }
 
-    /** All streams in order of names; with a subject only those that keep it. */
+    /** All streams; with a subject only those that keep it. 503 when one has no leader: none is left out. */
     public List<JsonNode> streams(String accountId, String subject) {
-        ObjectNode query = json.createObjectNode();
-        if (subject != null) {
-            query.put("subject", subject);
+        List<JsonNode> pages = pages(accountId, "STREAM.LIST", "streams", keeping(subject), Map.of());
+        List<JsonNode> streams = new ArrayList<>(rows(pages, "streams"));
+        rows(pages, "missing").forEach(name -> askFor(accountId, name.asText()).ifPresent(streams::add));
+        return streams;
+    }
+
+    /** A stream that a list missed: it was being made, moved or deleted (empty then), or its nodes are gone. */
+    private Optional<JsonNode> askFor(String accountId, String name) {
+        try {
+            return Optional.of(again(() -> stream(accountId, name)));
+        } catch (ProblemException refused) {
+            if (refused.code() == ErrorCode.NOT_FOUND) {
+                return Optional.empty();
+            }
+            throw ProblemException.of(
+                    ErrorCode.UNAVAILABLE,
+                    "Stream " + name
+                            + " has no leader, so what it holds is not known. Try again when its nodes are back.");
         }
-        return all(accountId, "STREAM.LIST", "streams", query);
+    }
+
+    /** To be shown only: as {@link #streams}, but one without a leader comes without its state, also when no quorum is left. */
+    public List<JsonNode> streamsAsKnown(String accountId, String subject) {
+        return rows(pages(accountId, "STREAM.LIST", "streams", keeping(subject), STALE), "streams");
+    }
+
+    private ObjectNode keeping(String subject) {
+        ObjectNode query = json.createObjectNode();
+        return subject == null ? query : query.put("subject", subject);
     }
 
     public List<String> streamNames(String accountId, String subject) {
-        List<JsonNode> names = all(
-                accountId, "STREAM.NAMES", "streams", json.createObjectNode().put("subject", subject));
+        List<JsonNode> names = all(accountId, "STREAM.NAMES", "streams", keeping(subject));
         return names.stream().map(JsonNode::asText).toList();
     }
 
@@ -182,15 +207,28 @@ public class JetStream {
     }
 
     private List<JsonNode> all(String accountId, String api, String field, ObjectNode query) {
-        List<JsonNode> out = new ArrayList<>();
-        for (int page = 0; page < MOST_PAGES; page++) {
-            JsonNode answer = call(accountId, api, query.put("offset", out.size()));
-            JsonNode rows = answer.path(field);
-            rows.forEach(out::add);
-            if (rows.isEmpty() || out.size() >= answer.path("total").asInt()) {
+        return rows(pages(accountId, api, field, query, Map.of()), field);
+    }
+
+    private List<JsonNode> pages(
+            String accountId, String api, String field, ObjectNode query, Map<String, String> headers) {
+        List<JsonNode> pages = new ArrayList<>();
+        int offset = 0;
+        while (pages.size() < MOST_PAGES) {
+            byte[] payload = query.put("offset", offset).toString().getBytes(StandardCharsets.UTF_8);
+            JsonNode page = parse(broker.request(accountId, "$JS.API." + api, headers, payload));
+            pages.add(page);
+            // What is missing has its place on the page, too.
+            int places = page.path(field).size() + page.path("missing").size();
+            offset += places;
+            if (places == 0 || offset >= page.path("total").asInt()) {
                 break;
             }
         }
-        return out;
+        return pages;
+    }
+
+    private static List<JsonNode> rows(List<JsonNode> pages, String field) {
+        return pages.stream().flatMap(page -> page.path(field).valueStream()).toList();
     }
 }

@@ -11,6 +11,9 @@ import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** Nodes, zones and groups that carry an account's streams. */
 @Path("/v1/accounts/{account}/cluster")
@@ -23,13 +26,17 @@ public class ClusterResource {
     @Inject
     Broker broker;
 
+    /** Nodes as they answered last, by name, so that one that is gone keeps its zone. Written by every request. */
+    private final Map<String, Broker.Node> heard = new ConcurrentHashMap<>();
+
     @GET
     @Requires(Permission.STREAMS_READ)
     public Topology.View get(@PathParam("account") String account) {
+        broker.nodes(account).forEach(node -> heard.put(node.name(), node));
         return Topology.of(
-                access.list(account, null, StreamKind.STREAM, Permission.STREAMS_READ).stream()
+                access.list(account, null, StreamKind.STREAM, Permission.STREAMS_READ, /* allowStale= */ true).stream()
                         .map(StreamAccess.Found::info)
                         .toList(),
-                broker.nodes(account));
+                List.copyOf(heard.values()));
     }
 }

@@ -19,7 +19,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /**
- * Where the streams of one account live, made from what the broker says of each stream and from the nodes that answer. A node that
+ * Where the streams of one account live, made from what the broker says of each stream and from the nodes that were heard. A node that
  * carries none of them is left out, so that no tenant sees more of the cluster than its own part. Pure.
  */
 public final class Topology {
@@ -54,21 +54,20 @@ public final class Topology {
     /** One stream: how many replicas it should have, and its cluster as the broker tells it, null where it tells none. */
     private record Placed(String stream, int size, JsonNode cluster) {}
 
-    static View of(List<JsonNode> streams, List<Node> answering) {
-        Map<String, Node> known = answering.stream()
+    static View of(List<JsonNode> streams, List<Node> heard) {
+        Map<String, Node> known = heard.stream()
                 .collect(Collectors.toMap(Node::name, Function.identity(), (first, second) -> first, TreeMap::new));
-        List<Placed> placed =
-                streams.stream().map(info -> placed(info, answering)).toList();
+        List<Placed> placed = streams.stream().map(info -> placed(info, heard)).toList();
         return new View(clusterName(placed), nodes(placed, known), groups(placed));
     }
 
-    private static Placed placed(JsonNode info, List<Node> answering) {
+    private static Placed placed(JsonNode info, List<Node> heard) {
         JsonNode cluster = info.path("cluster");
         // A node that stands alone may say nothing of a cluster: then the stream can only be on it.
-        if (!cluster.hasNonNull("leader") && cluster.path("replicas").isEmpty() && answering.size() == 1) {
+        if (!cluster.hasNonNull("leader") && cluster.path("replicas").isEmpty() && heard.size() == 1) {
             cluster = JsonNodeFactory.instance
                     .objectNode()
-                    .put("leader", answering.getFirst().name());
+                    .put("leader", heard.getFirst().name());
         }
         // While it is scaled, it lives on the replicas it had.
         int replicas = cluster.at("/desired/origin/replicas")
@@ -114,7 +113,8 @@ public final class Topology {
             for (JsonNode peer : one.cluster().path("replicas")) {
                 Tally tally = tallies.computeIfAbsent(peer.path("name").asText(), name -> new Tally());
                 tally.replicas++;
-                tally.worse(state(peer));
+                // Without a leader there is nobody to be behind.
+                tally.worse(leader.isEmpty() && state(peer) == NodeState.LAGGING ? NodeState.SERVING : state(peer));
             }
         }
         return tallies.entrySet().stream()
@@ -211,7 +211,7 @@ public final class Topology {
             there += state == NodeState.GONE ? 0 : 1;
         }
         int size = Math.max(replicas, members(cluster).size());
-        if (size <= 1) {
+        if (size <= 1 && (led || cluster.path("replicas").isEmpty())) {
             return null;
         }
         int majority = size / 2 + 1;

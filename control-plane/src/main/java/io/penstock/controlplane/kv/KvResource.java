@@ -86,8 +86,9 @@ public class KvResource {
 
     @GET
     @Requires(Permission.KV_READ)
-    public Paging.Page<ObjectNode> list(@PathParam("account") String account, @Context UriInfo uri) {
-        return buckets.list(account, KvForm.KV, Permission.KV_READ, uri);
+    public Paging.Page<ObjectNode> list(
+            @PathParam("account") String account, @QueryParam("allow_stale") boolean allowStale, @Context UriInfo uri) {
+        return buckets.list(account, KvForm.KV, Permission.KV_READ, allowStale, uri);
     }
 
     @POST

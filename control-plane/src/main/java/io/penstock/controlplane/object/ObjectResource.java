@@ -54,8 +54,9 @@ public class ObjectResource {
 
     @GET
     @Requires(Permission.OBJECTS_READ)
-    public Paging.Page<ObjectNode> list(@PathParam("account") String account, @Context UriInfo uri) {
-        return buckets.list(account, ObjectForm.OBJECTS, Permission.OBJECTS_READ, uri);
+    public Paging.Page<ObjectNode> list(
+            @PathParam("account") String account, @QueryParam("allow_stale") boolean allowStale, @Context UriInfo uri) {
+        return buckets.list(account, ObjectForm.OBJECTS, Permission.OBJECTS_READ, allowStale, uri);
     }
 
     @POST

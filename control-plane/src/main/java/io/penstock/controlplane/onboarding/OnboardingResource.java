@@ -103,7 +103,7 @@ public class OnboardingResource {
 
     private List<JsonNode> streams(String accountId) {
         try {
-            return jetStream.streams(accountId, null);
+            return jetStream.streamsAsKnown(accountId, null);
         } catch (RuntimeException unreachable) {
             LOG.debugf("streams of %s are unknown: %s", accountId, unreachable.toString());
             return List.of();

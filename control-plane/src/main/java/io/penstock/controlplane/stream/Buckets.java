@@ -63,11 +63,12 @@ public class Buckets {
         void describe(JsonNode info, ObjectNode shown);
     }
 
-    public Paging.Page<ObjectNode> list(String account, Form form, Permission permission, UriInfo uri) {
+    public Paging.Page<ObjectNode> list(
+            String account, Form form, Permission permission, boolean allowStale, UriInfo uri) {
         return Listing.page(
                 paging,
                 uri,
-                access.list(account, null, form.kind(), permission).stream()
+                access.list(account, null, form.kind(), permission, allowStale).stream()
                         .map(found -> view(form, found))
                         .toList());
     }

@@ -115,11 +115,18 @@ public class StreamAccess {
         });
     }
 
-    /** The living streams of a kind in order of names; with a subject only those that keep it. */
-    public List<Found> list(String account, String subject, StreamKind kind, Permission permission) {
+    /**
+     * The living streams of a kind in order of names; with a subject only those that keep it.
+     *
+     * @param allowStale whether streams without a leader are listed, without their state, instead of a 503
+     */
+    public List<Found> list(
+            String account, String subject, StreamKind kind, Permission permission, boolean allowStale) {
         Map<String, StreamRecord> known =
                 access.require(account, permission, (scope, row) -> records.ofAccount(account));
-        return jetStream.streams(account, subject).stream()
+        List<JsonNode> all =
+                allowStale ? jetStream.streamsAsKnown(account, subject) : jetStream.streams(account, subject);
+        return all.stream()
                 .filter(info -> kind.holds(info.at("/config/name").asText()))
                 .filter(info -> {
                     StreamRecord record = known.get(info.at("/config/name").asText());

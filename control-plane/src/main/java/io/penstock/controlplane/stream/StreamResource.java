@@ -70,11 +70,14 @@ public class StreamResource {
     @GET
     @Requires(Permission.STREAMS_READ)
     public Paging.Page<ObjectNode> list(
-            @PathParam("account") String account, @QueryParam("subject") String subject, @Context UriInfo uri) {
+            @PathParam("account") String account,
+            @QueryParam("subject") String subject,
+            @QueryParam("allow_stale") boolean allowStale,
+            @Context UriInfo uri) {
         return Listing.page(
                 paging,
                 uri,
-                access.list(account, subject, StreamKind.STREAM, Permission.STREAMS_READ).stream()
+                access.list(account, subject, StreamKind.STREAM, Permission.STREAMS_READ, allowStale).stream()
                         .map(StreamAccess::view)
                         .toList());
     }

@@ -75,6 +75,22 @@ class TopologyTest {
     }
 
     @Test
+    void writesHaveStoppedWhereTheOnlyReplicaIsGone() {
+        Topology.View view = Topology.of(List.of(stream("A", 1, led("", "", peer("n3", false, true)))), THREE);
+
+        assertThat(view.groups().getFirst().margin()).isEqualTo(-1);
+    }
+
+    @Test
+    void theNodeThatIsLeftWithoutALeaderIsNotBehind() {
+        String lost = led("g1", "", peer("n1", false, false), peer("n2", false, true), peer("n3", false, true));
+
+        assertThat(Topology.of(List.of(stream("A", 3, lost)), THREE).nodes())
+                .extracting(Topology.NodeView::state)
+                .containsExactly("serving", "gone", "gone");
+    }
+
+    @Test
     void putsStreamsOfOneGroupTogetherLeastMarginFirst() {
         String steady = led("g1", "n1", peer("n2", true, false), peer("n3", true, false));
         String lame = led("g2", "n2", peer("n1", true, false), peer("n3", false, true));

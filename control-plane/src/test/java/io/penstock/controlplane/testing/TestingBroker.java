@@ -57,6 +57,9 @@ public class TestingBroker implements Broker {
 
     @Override
     public synchronized Reply request(String account, String subject, Map<String, String> headers, byte[] payload) {
+        if (subject.startsWith("$JS.API.")) {
+            return request(account, subject, payload);
+        }
         ObjectNode ack = json.createObjectNode();
         Stream stream = streams(account).values().stream()
                 .filter(one -> keeps(one, subject))
@@ -115,16 +118,9 @@ public class TestingBroker implements Broker {
         return Optional.of(2L);
     }
 
-    private volatile List<Node> nodes = List.of();
-
-    /** The nodes that answer from now on, in every account. */
-    public void nodes(List<Node> answering) {
-        nodes = List.copyOf(answering);
-    }
-
     @Override
     public List<Node> nodes(String account) {
-        return nodes;
+        return List.of();
     }
 
     @Override
