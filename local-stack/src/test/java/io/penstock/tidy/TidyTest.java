@@ -23,8 +23,7 @@ class TidyTest {
 
     /** Files above it that wait to be parted, with the most lines they may have: the list and its numbers only shrink. */
     private static final Map<String, Integer> TO_BE_PARTED = Map.of(
-            "TestingReplica.java", 816,
-            "Mesh.java", 677);
+            "TestingReplica.java", 816);
 
     /** Lines from the opening to the closing brace. */
     private static final int MAX_METHOD_LINES = 80;

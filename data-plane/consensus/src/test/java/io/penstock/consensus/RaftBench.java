@@ -140,8 +140,7 @@ public final class RaftBench implements AutoCloseable {
             JournalOptions options =
                     JournalOptions.DEFAULT.withSync(force ? SyncPolicy.ALWAYS : SyncPolicy.INTERVAL, 120_000_000_000L);
             this.journal = Journal.open(FileDisk.INSTANCE, directory.resolve("journal"), options, new StorageMetrics());
-            LinkOptions local = LinkOptions.local(name, "bench", "secret");
-            this.links = TcpPeerLinks.open(tls == null ? local : local.withTls(() -> tls, true, false));
+            this.links = TcpPeerLinks.open(LinkOptions.local(name, "bench", TestingTls.trust(tls)));
             PeerLinks seen =
                     new LossyLinks(links, (from, to, payload) -> vanished.contains(from) || vanished.contains(to));
             this.engine = RaftNode.open(new RaftOptions(

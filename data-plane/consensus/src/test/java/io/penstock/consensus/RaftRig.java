@@ -49,7 +49,7 @@ final class RaftRig implements LogRig {
                     Path.of("/journal"),
                     JOURNAL.withSync(sync, JOURNAL.syncIntervalNanos()),
                     new StorageMetrics());
-            this.links = TcpPeerLinks.open(LinkOptions.local(name, "test", "secret"));
+            this.links = TcpPeerLinks.open(LinkOptions.local(name, "test", () -> "secret"));
             PeerLinks seen = wrapper.apply(links);
             this.engine = RaftNode.open(new RaftOptions(name, Path.of("/raft"), disk, journal, seen, halts::add)
                     .withElection(election, spread));

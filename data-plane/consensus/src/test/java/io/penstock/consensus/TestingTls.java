@@ -1,13 +1,18 @@
 package io.penstock.consensus;
 
+import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslHandler;
+import io.penstock.consensus.link.LinkTrust;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.TrustManagerFactory;
 
 /** A certificate of a test's own, made with the JDK's keytool, and a context that shows it and trusts it alone. */
@@ -15,6 +20,27 @@ public final class TestingTls {
     private static final char[] PASSWORD = "changeit".toCharArray();
 
     private TestingTls() {}
+
+    /** A secret, and mutual TLS by this context unless it is null. */
+    public static LinkTrust trust(SSLContext context) {
+        return new LinkTrust() {
+            @Override
+            public String secret() {
+                return "secret";
+            }
+
+            @Override
+            public SslHandler encrypt(Channel channel, InetSocketAddress called) {
+                if (context == null) {
+                    return null;
+                }
+                SSLEngine engine = context.createSSLEngine();
+                engine.setUseClientMode(called != null);
+                engine.setNeedClientAuth(true);
+                return new SslHandler(engine);
+            }
+        };
+    }
 
     public static SSLContext context(Path directory, String name) throws IOException, GeneralSecurityException {
         Path store = directory.resolve(name + ".p12");

@@ -70,7 +70,7 @@ class NodeJournalTest {
 
     private void groups(String group, String... voters) {
         try (Journal journal = opener(null).open();
-                PeerLinks links = TcpPeerLinks.open(LinkOptions.local("n1", "C", "secret"));
+                PeerLinks links = TcpPeerLinks.open(LinkOptions.local("n1", "C", () -> "secret"));
                 ThreadedGroupLoop loop = new ThreadedGroupLoop("test", Clock.systemUTC())) {
             GroupLoop other = loop;
             RaftNode node =

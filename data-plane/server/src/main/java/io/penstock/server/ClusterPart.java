@@ -87,10 +87,11 @@ final class ClusterPart implements ClusterJoin {
                             + " whose pauses cause elections; set PENSTOCK_JAVA_OPTS=-XX:+UseG1GC");
         }
         Address listen = listen(cluster);
-        String secret = cluster.user() == null ? "" : cluster.user() + ":" + cluster.password();
-        LinkOptions link = LinkOptions.local(name, options.clusterName(), secret)
-                .withAddress(listen.host(), listen.port())
-                .withTls(PeerTls.of(cluster.tls()), cluster.tls() != null, cluster.tls() != null);
+        LinkOptions link = LinkOptions.local(
+                        name,
+                        options.clusterName(),
+                        new PeerTrust(() -> broker.options().cluster()))
+                .withAddress(listen.host(), listen.port());
         PeerLinks links;
         try {
             links = TcpPeerLinks.open(link);

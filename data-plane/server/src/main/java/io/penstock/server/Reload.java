@@ -49,8 +49,6 @@ record Reload(List<String> changes, boolean auth) {
                     options -> Durations.format(options.broker().lameDuckGrace())),
             new Fixed("Cluster.Host", options -> clustered(options, ClusterOptions::host)),
             new Fixed("Cluster.Port", options -> clustered(options, ClusterOptions::port)),
-            new Fixed("Cluster.PoolSize", options -> clustered(options, ClusterOptions::poolSize)),
-            new Fixed("Cluster.Accounts", options -> clustered(options, ClusterOptions::accounts)),
             new Fixed("Cluster.PeerListen", options -> clustered(options, ClusterOptions::peerListen)),
             new Fixed("FeatureFlags", ServerOptions::featureFlags),
             new Fixed("Cluster.Name", ServerOptions::clusterName),
@@ -228,6 +226,11 @@ record Reload(List<String> changes, boolean auth) {
                 old.compression().text(),
                 next.compression().text(),
                 changes);
+        changed("cluster pool_size", old.poolSize(), next.poolSize(), changes);
+        changed("cluster accounts", old.accounts(), next.accounts(), changes);
+        if (!old.permissions().equals(next.permissions())) {
+            changes.add("cluster permissions");
+        }
         if (!Objects.equals(old.user(), next.user()) || !Objects.equals(old.password(), next.password())) {
             changes.add("cluster authorization");
         }

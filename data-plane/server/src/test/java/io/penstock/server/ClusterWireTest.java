@@ -223,7 +223,7 @@ class ClusterWireTest {
 
     @Test
     void theToolShowsAllNodesToTheSystemUser() throws Exception {
-        assumeThat(tool()).exists();
+        assumeThat(TestingNodes.cli()).as("the nats command is installed").isNotNull();
         connect(1, "b").flush(PATIENCE);
         awaitShown(
                 List.of("\"name\": \"n1\"", "\"name\": \"n2\"", "\"name\": \"n3\"", "\"az:1\"", "\"az:2\"", "\"az:3\""),
@@ -243,14 +243,10 @@ class ClusterWireTest {
                 .untilAsserted(() -> assertThat(nats(arguments)).contains(texts));
     }
 
-    private static Path tool() {
-        return Path.of(System.getProperty("user.home"), "go", "bin", "nats");
-    }
-
     private String nats(String... arguments) throws Exception {
         List<String> command = Stream.concat(
                         Stream.of(
-                                tool().toString(),
+                                TestingNodes.cli().toString(),
                                 "--no-context",
                                 "-s",
                                 "nats://sys:sys@127.0.0.1:" + clientPorts.getFirst()),

@@ -12,8 +12,8 @@ import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 import javax.security.auth.x500.X500Principal;
 
-/** The names by which a client certificate can be a user: e-mail, DNS name, URI, then the subject. */
-final class CertificateNames {
+/** The names by which a certificate can be a user: e-mail, DNS name, URI, then the subject. */
+public final class CertificateNames {
     private static final int EMAIL = 1;
     private static final int DNS = 2;
     private static final int URI = 6;
@@ -21,39 +21,39 @@ final class CertificateNames {
     private CertificateNames() {}
 
     /** The user among {@code users} that the certificate names, or null. */
-    static String match(X509Certificate certificate, Set<String> users) {
-        for (String name : literalNames(certificate)) {
-            if (users.contains(name)) {
-                return name;
+    public static String match(X509Certificate certificate, Set<String> users) {
+        for (int kind : new int[] {EMAIL, DNS, URI}) {
+            for (String name : names(certificate, kind)) {
+                if (users.contains(name)) {
+                    return name;
+                }
             }
         }
         return matchSubject(certificate.getSubjectX500Principal(), users);
     }
 
-    private static List<String> literalNames(X509Certificate certificate) {
-        List<String> emails = new ArrayList<>();
-        List<String> hosts = new ArrayList<>();
-        List<String> uris = new ArrayList<>();
+    /** Whether one of its DNS names is this host's; {@code *} stands for the first label alone (RFC 6125, 6.4.3). */
+    public static boolean isForHost(X509Certificate certificate, String host) {
+        int dot = host.indexOf('.');
+        String wildcard = dot < 0 ? "*" : "*" + host.substring(dot);
+        return names(certificate, DNS).stream()
+                .anyMatch(name -> name.equalsIgnoreCase(host) || name.equalsIgnoreCase(wildcard));
+    }
+
+    private static List<String> names(X509Certificate certificate, int kind) {
+        List<String> found = new ArrayList<>();
         try {
             Collection<List<?>> names = certificate.getSubjectAlternativeNames();
             for (List<?> name : names == null ? List.<List<?>>of() : names) {
-                if (!(name.get(1) instanceof String text)) {
-                    continue;
-                }
-                switch ((Integer) name.get(0)) {
-                    case EMAIL -> emails.add(text);
-                    case DNS -> hosts.add(text);
-                    case URI -> uris.add(text);
-                    default -> {}
+                if (name.get(0).equals(kind) && name.get(1) instanceof String text) {
+                    found.add(text);
                 }
             }
         } catch (CertificateParsingException e) {
             // A certificate whose names cannot be read has none.
             return List.of();
         }
-        emails.addAll(hosts);
-        emails.addAll(uris);
-        return emails;
+        return found;
     }
 
     private static String matchSubject(X500Principal subject, Set<String> users) {

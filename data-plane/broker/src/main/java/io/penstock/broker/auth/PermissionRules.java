@@ -18,8 +18,8 @@ final class PermissionRules {
             return Permissions.ALL;
         }
         return new Permissions(
-                new SubjectPermission(wire(chosen.publishAllow()), wire(chosen.publishDeny())),
-                new SubjectPermission(wire(chosen.subscribeAllow()), wire(chosen.subscribeDeny())),
+                SubjectPermission.ofUtf8(chosen.publishAllow(), chosen.publishDeny()),
+                SubjectPermission.ofUtf8(chosen.subscribeAllow(), chosen.subscribeDeny()),
                 responses(chosen.responses()));
     }
 
@@ -67,10 +67,6 @@ final class PermissionRules {
         int max = responses.max() == 0 ? ResponsePermission.DEFAULT_MAX_MESSAGES : responses.max();
         Duration ttl = responses.expires().isZero() ? ResponsePermission.DEFAULT_TTL : responses.expires();
         return new ResponsePermission(max, ttl);
-    }
-
-    private static List<String> wire(List<String> entries) {
-        return entries.stream().map(Subjects::fromUtf8).toList();
     }
 
     /** Checks permissions of the configuration. */

@@ -219,12 +219,12 @@ public final class BrokerEngine implements Broker {
 
     @Override
     public List<String> clientUrls() {
-        return mesh == null ? List.of() : mesh.clientUrls();
+        return mesh == null ? List.of() : mesh.urls().clients();
     }
 
     @Override
     public List<String> webSocketUrls() {
-        return mesh == null ? List.of() : mesh.webSocketUrls();
+        return mesh == null ? List.of() : mesh.urls().webSockets();
     }
 
     /** What INFO names: nothing while there is nowhere else to go. */
@@ -232,7 +232,7 @@ public final class BrokerEngine implements Broker {
         if (mesh == null || !mesh.hasMetOthers() || options.cluster().noAdvertise()) {
             return List.of();
         }
-        return webSocket ? mesh.webSocketUrls() : mesh.clientUrls();
+        return webSocket ? mesh.urls().webSockets() : mesh.urls().clients();
     }
 
     /** Tells clients where else they can connect; many changes at once are told once. */
@@ -252,7 +252,6 @@ public final class BrokerEngine implements Broker {
         options = changed;
         if (mesh != null) {
             mesh.reload();
-            mesh.connections().forEach(route -> route.onLoop(route::applyTrace));
         }
         for (ClientConnection connection : connections.values()) {
             connection.applyOptions();

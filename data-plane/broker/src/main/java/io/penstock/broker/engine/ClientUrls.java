@@ -8,11 +8,9 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
 
-/** Where clients can connect: here, and on the other nodes. */
+/** Where clients can connect to this node. */
 final class ClientUrls {
     private ClientUrls() {}
 
@@ -65,12 +63,5 @@ final class ClientUrls {
         String text = address.getHostAddress();
         int zone = text.indexOf('%');
         return address instanceof Inet6Address && zone >= 0 ? text.substring(0, zone) : text;
-    }
-
-    /** Own ones first, each once. */
-    static List<String> all(List<String> own, List<List<String>> others) {
-        Set<String> all = new LinkedHashSet<>(own);
-        others.forEach(all::addAll);
-        return List.copyOf(all);
     }
 }

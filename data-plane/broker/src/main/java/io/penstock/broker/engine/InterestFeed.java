@@ -44,17 +44,22 @@ final class InterestFeed {
     /** Tells all there is; on the loop, when the route has opened and is marked for changes. */
     void begin() {
         open = true;
+        tellAll();
+        begun = true;
+    }
+
+    /** Tells all that the other side does not know, as after a change of the permissions; on the loop. */
+    void tellAll() {
         ByteBuf out = null;
         for (LocalAccount account : route.engine.registry().locals()) {
             if (route.carries(account.name())) {
                 for (Interest interest : account.interest().all()) {
-                    out = tell(interest, out, false);
+                    out = tell(interest, out);
                 }
             }
         }
         pass(out);
         drain();
-        begun = true;
     }
 
     /** On the loop. */
@@ -66,14 +71,15 @@ final class InterestFeed {
         ByteBuf out = null;
         Interest interest;
         while ((interest = changed.poll()) != null) {
-            out = tell(interest, out, begun);
+            out = tell(interest, out);
         }
         pass(out);
     }
 
-    private ByteBuf tell(Interest interest, ByteBuf before, boolean traced) {
+    private ByteBuf tell(Interest interest, ByteBuf before) {
         LocalAccount account = (LocalAccount) route.engine.registry().find(interest.account());
-        int weight = account == null ? 0 : account.interest().weight(interest);
+        boolean wanted = account != null && route.options().permissions().isImported(interest.pattern());
+        int weight = wanted ? account.interest().weight(interest) : 0;
         Integer known = weight == 0 ? told.remove(interest) : told.put(interest, weight);
         if (weight == (known == null ? 0 : known)) {
             return before;
@@ -90,7 +96,7 @@ final class InterestFeed {
                 line.append(' ').append(weight);
             }
         }
-        if (traced && route.trace != null) {
+        if (begun && route.trace != null) {
             route.trace.told(line.toString());
         }
         out.writeBytes(line.append("\r\n").toString().getBytes(StandardCharsets.ISO_8859_1));

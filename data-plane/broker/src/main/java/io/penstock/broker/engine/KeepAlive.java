@@ -16,7 +16,7 @@ final class KeepAlive {
     private final Wire connection;
     private final long openedAt = System.nanoTime();
     private long interval;
-    private final int max;
+    private int max;
     private ScheduledFuture<?> timer;
     private int unanswered;
     private long sentAt;
@@ -46,6 +46,10 @@ final class KeepAlive {
         interval = nanos;
         stop();
         start();
+    }
+
+    void setMax(int pings) {
+        max = pings;
     }
 
     private void schedule(long delay) {

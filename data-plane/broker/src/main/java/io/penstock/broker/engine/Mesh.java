@@ -2,11 +2,11 @@ package io.penstock.broker.engine;
 
 import io.netty.channel.Channel;
 import io.penstock.broker.ClosedReason;
-import io.penstock.broker.TrafficStats;
 import io.penstock.broker.auth.Secrets;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.ClusterView;
 import io.penstock.broker.route.NodeDescription;
+import io.penstock.broker.route.NodeTls;
 import io.penstock.broker.route.RouteAddress;
 import io.penstock.broker.route.RouteInfo;
 import io.penstock.broker.route.RouteSlots;
@@ -21,7 +21,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -54,7 +53,7 @@ final class Mesh implements ClusterView {
     private volatile boolean stopped;
     private volatile boolean lameDuck;
     private volatile InetSocketAddress address;
-    private volatile RouteTls tls;
+    private volatile NodeTls tls;
     private volatile RouteInfo info;
     private volatile String dialSecret;
     private volatile int expected;
@@ -65,8 +64,7 @@ final class Mesh implements ClusterView {
     private volatile RemoteNode[] active = NOBODY;
 
     private volatile Map<String, NodeDescription> nodes = Map.of();
-    private volatile List<String> clientUrls = List.of();
-    private volatile List<String> webSocketUrls = List.of();
+    private volatile ConnectUrls urls = ConnectUrls.NONE;
 
     Mesh(BrokerEngine engine) {
         this.engine = engine;
@@ -98,7 +96,7 @@ final class Mesh implements ClusterView {
         return counters;
     }
 
-    RouteTls tls() {
+    NodeTls tls() {
         return tls;
     }
 
@@ -142,7 +140,7 @@ final class Mesh implements ClusterView {
     }
 
     private void load(ClusterOptions cluster) {
-        tls = cluster.tls() == null ? null : RouteTls.of(cluster.tls());
+        tls = NodeTls.of(cluster);
         String secret = cluster.password();
         if (secret != null && Secrets.isHashed(secret)) {
             secret = cluster.routes().stream()
@@ -163,6 +161,7 @@ final class Mesh implements ClusterView {
             targetsChanged();
             tellAll();
             urlsChanged();
+            connections.forEach(route -> route.onLoop(route::follow));
         });
     }
 
@@ -194,35 +193,7 @@ final class Mesh implements ClusterView {
     }
 
     private void refreshInfo() {
-        ClusterOptions cluster = options();
-        InetSocketAddress bound = address;
-        String host = cluster.host();
-        int port = bound == null ? cluster.port() : bound.getPort();
-        if (cluster.advertise() != null) {
-            int colon = cluster.advertise().lastIndexOf(':');
-            boolean hasPort = colon > cluster.advertise().lastIndexOf(']');
-            host = hasPort ? cluster.advertise().substring(0, colon) : cluster.advertise();
-            port = hasPort ? Integer.parseInt(cluster.advertise().substring(colon + 1)) : port;
-        }
-        boolean silent = cluster.noAdvertise() || lameDuck;
-        Set<String> dedicated = new TreeSet<>(cluster.accounts());
-        dedicated.add(engine.registry().system().name());
-        info = new RouteInfo(
-                self(),
-                host,
-                port,
-                "",
-                engine.identity().cluster() == null,
-                cluster.user() != null,
-                tls != null,
-                engine.options().maxPayload(),
-                silent ? List.of() : ownClientUrls(),
-                silent ? List.of() : ownWebSocketUrls(),
-                cluster.poolSize(),
-                -1,
-                dedicated,
-                cluster.compression(),
-                lameDuck);
+        info = OwnInfo.of(engine, address, lameDuck);
     }
 
     /** Takes a socket in, of somebody who dialled or was dialled; on its loop. False when it is too late. */
@@ -331,7 +302,7 @@ final class Mesh implements ClusterView {
         activate();
         route.onLoop(route.session::open);
         if (first) {
-            node.address = addressOf(route);
+            node.address = route.listenerAddress();
             gossip(node);
             learnt(node);
             urlsChanged();
@@ -450,15 +421,6 @@ final class Mesh implements ClusterView {
 
     // What nodes tell each other.
 
-    private RouteAddress addressOf(RouteConnection route) {
-        RouteInfo said = route.remote();
-        if (said.port() <= 0) {
-            return null;
-        }
-        String host = ClientUrls.isAny(said.host()) ? route.host() : said.host();
-        return new RouteAddress(host, said.port(), null, null);
-    }
-
     /** Tells a new node of all others, and all others of it. */
     private void gossip(RemoteNode fresh) {
         for (RemoteNode other : byId.values()) {
@@ -501,7 +463,7 @@ final class Mesh implements ClusterView {
             }
             if (said.node().serverId().equals(node.id)) {
                 boolean changed = !said.node().equals(node.info.node());
-                node.info = said;
+                node.hear(said);
                 urlsChanged();
                 if (changed && node.announced) {
                     refreshNodes();
@@ -532,30 +494,15 @@ final class Mesh implements ClusterView {
     }
 
     private void urlsChanged() {
-        List<List<String>> clients = new ArrayList<>();
-        List<List<String>> webSockets = new ArrayList<>();
+        List<RouteInfo> all = new ArrayList<>(List.of(info));
         if (!options().noAdvertise()) {
-            for (RemoteNode node : byId.values()) {
-                clients.add(node.info.clientUrls());
-                webSockets.add(node.info.webSocketUrls());
-            }
+            byId.values().forEach(node -> all.add(node.info));
         }
-        boolean silent = lameDuck || options().noAdvertise();
-        List<String> allClients = ClientUrls.all(silent ? List.of() : ownClientUrls(), clients);
-        List<String> allWebSockets = ClientUrls.all(silent ? List.of() : ownWebSocketUrls(), webSockets);
-        if (!allClients.equals(clientUrls) || !allWebSockets.equals(webSocketUrls)) {
-            clientUrls = allClients;
-            webSocketUrls = allWebSockets;
+        ConnectUrls now = ConnectUrls.of(all);
+        if (!now.equals(urls)) {
+            urls = now;
             engine.tellClients();
         }
-    }
-
-    private List<String> ownClientUrls() {
-        return ClientUrls.own(engine.options(), engine.clientAddress());
-    }
-
-    private List<String> ownWebSocketUrls() {
-        return ClientUrls.ownWebSocket(engine.options(), engine.webSocketAddress());
     }
 
     /** Whether clients are to be told of addresses: not by a node that has always been alone. */
@@ -563,12 +510,8 @@ final class Mesh implements ClusterView {
         return metOthers;
     }
 
-    List<String> clientUrls() {
-        return clientUrls;
-    }
-
-    List<String> webSocketUrls() {
-        return webSocketUrls;
+    ConnectUrls urls() {
+        return urls;
     }
 
     // Interest, from any thread.
@@ -639,31 +582,14 @@ final class Mesh implements ClusterView {
     }
 
     RouteTotals totals() {
-        int routes = 0;
-        TrafficStats traffic = counters.traffic();
-        RemoteNode[] there = active;
-        for (RemoteNode node : there) {
-            for (RouteConnection route : node.open()) {
-                routes++;
-                traffic = traffic.plus(new TrafficStats(
-                        route.session.inMessages(), route.session.inBytes(), route.outMessages(), route.outBytes(), 0));
-            }
-        }
-        return new RouteTotals(routes, there.length, traffic, counters.stale.sum());
+        return counters.totals(active);
     }
 
     List<RouteSnapshot> snapshots(boolean withInterest) {
-        Set<String> configured = new HashSet<>();
-        for (RouteAddress one : options().routes()) {
-            configured.add(one.hostPort());
-        }
         List<RouteSnapshot> all = new ArrayList<>();
         for (RemoteNode node : active) {
-            RouteAddress where = node.address;
-            boolean named = where != null && configured.contains(where.hostPort());
-            for (RouteConnection route : node.open()) {
-                all.add(route.snapshot(named, withInterest));
-            }
+            boolean configured = node.isAmong(options().routes());
+            node.open().forEach(route -> all.add(route.snapshot(configured, withInterest)));
         }
         return all;
     }

@@ -1,6 +1,7 @@
 package io.penstock.broker.engine;
 
 import io.penstock.broker.TrafficStats;
+import io.penstock.broker.route.RouteTotals;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Rare events of routes, and the traffic of those that are closed. */
@@ -12,8 +13,19 @@ final class MeshCounters {
     final LongAdder outMessages = new LongAdder();
     final LongAdder outBytes = new LongAdder();
 
-    TrafficStats traffic() {
-        return new TrafficStats(inMessages.sum(), inBytes.sum(), outMessages.sum(), outBytes.sum(), slow.sum());
+    /** These, and the traffic of the routes that are open to these nodes. */
+    RouteTotals totals(RemoteNode[] nodes) {
+        int routes = 0;
+        TrafficStats traffic =
+                new TrafficStats(inMessages.sum(), inBytes.sum(), outMessages.sum(), outBytes.sum(), slow.sum());
+        for (RemoteNode node : nodes) {
+            for (RouteConnection route : node.open()) {
+                routes++;
+                traffic = traffic.plus(new TrafficStats(
+                        route.session.inMessages(), route.session.inBytes(), route.outMessages(), route.outBytes(), 0));
+            }
+        }
+        return new RouteTotals(routes, nodes.length, traffic, stale.sum());
     }
 
     void add(RouteConnection closed) {

@@ -26,11 +26,10 @@ final class OutboundQueue {
     /** Bytes here and in the channel; written by the loop. */
     private final AtomicLong queued = new AtomicLong();
 
-    /** When blocked: how many bytes must have gone by when. */
+    /** Whether the lane looks at it from time to time, since bytes wait. */
     private boolean blocked;
 
-    private long blockedSince;
-    private long mustPass;
+    private final WriteDeadline deadline = new WriteDeadline();
 
     OutboundQueue(Wire connection) {
         this.connection = connection;
@@ -111,8 +110,7 @@ final class OutboundQueue {
         queued.lazySet(total);
         if (total > 0 && !blocked) {
             blocked = true;
-            blockedSince = System.nanoTime();
-            mustPass = passedToChannel;
+            deadline.mark(System.nanoTime(), passedToChannel - inChannel, passedToChannel);
             connection.lane.addBlocked(connection);
         }
         connection.backpressure.written();
@@ -135,14 +133,14 @@ final class OutboundQueue {
             blocked = false;
             return false;
         }
-        if (passedToChannel - inChannel >= mustPass) {
-            blockedSince = now;
-            mustPass = passedToChannel;
-        } else if (now - blockedSince > connection.writeDeadlineNanos()) {
-            connection.slowConsumer(ClosedReason.SLOW_CONSUMER_WRITE_DEADLINE);
-            return false;
+        WriteDeadline.Verdict verdict =
+                deadline.judge(now, passedToChannel - inChannel, passedToChannel, connection.writeDeadlineNanos());
+        if (verdict == WriteDeadline.Verdict.IN_TIME
+                || (verdict == WriteDeadline.Verdict.SLOW && connection.bearsSlow())) {
+            return true;
         }
-        return true;
+        connection.slowConsumer(ClosedReason.SLOW_CONSUMER_WRITE_DEADLINE);
+        return false;
     }
 
     /** Passes everything to the channel whatever its watermark says: the last thing before a close. */

@@ -1,5 +1,6 @@
 package io.penstock.broker.engine;
 
+import io.penstock.broker.route.RoutePermissions;
 import io.penstock.broker.route.RouteSnapshot.RouteInterest;
 import io.penstock.protocol.Subjects;
 import java.util.ArrayList;
@@ -15,6 +16,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class RemoteInterest {
     private final RouteConnection route;
     private final Map<String, Map<Interest, Sub>> byAccount = new HashMap<>();
+
+    /** What is not exported, with its weight: a reload may allow it, and the other node will not say it again. */
+    private final Map<Interest, Integer> refused = new HashMap<>();
+
     private final AtomicInteger count = new AtomicInteger();
 
     RemoteInterest(RouteConnection route) {
@@ -22,49 +27,76 @@ final class RemoteInterest {
     }
 
     /** @param weight 0 for no longer */
-    void set(String account, String pattern, String queue, int weight) {
-        Interest interest = new Interest(account, pattern, queue);
-        Map<Interest, Sub> subs = byAccount.get(account);
-        Sub known = subs == null ? null : subs.get(interest);
-        if (weight == 0) {
-            if (known != null) {
-                subs.remove(interest);
-                if (subs.isEmpty()) {
-                    byAccount.remove(account);
-                }
-                count.decrementAndGet();
-                known.account.remove(known);
-            }
-        } else if (known != null) {
-            known.reweigh(weight);
-        } else if (Subjects.isValidPattern(pattern)) {
-            LocalAccount local = (LocalAccount) route.engine.registry().getOrCreate(account);
-            Sub sub = Sub.ofRoute(local, pattern, queue, route, weight);
-            byAccount.computeIfAbsent(account, key -> new HashMap<>()).put(interest, sub);
-            count.incrementAndGet();
-            local.add(sub);
+    void set(Interest interest, int weight) {
+        if (weight == 0 || !Subjects.isValidPattern(interest.pattern())) {
+            refused.remove(interest);
+            remove(interest);
+        } else if (permissions().isExported(interest.pattern())) {
+            refused.remove(interest);
+            put(interest, weight);
+        } else {
+            refused.put(interest, weight);
+            remove(interest);
         }
+    }
+
+    private RoutePermissions permissions() {
+        return route.options().permissions();
+    }
+
+    private void put(Interest interest, int weight) {
+        Map<Interest, Sub> subs = byAccount.computeIfAbsent(interest.account(), key -> new HashMap<>());
+        Sub known = subs.get(interest);
+        if (known != null) {
+            known.filter = permissions().keptBack(interest.pattern());
+            known.reweigh(weight);
+            return;
+        }
+        LocalAccount account = (LocalAccount) route.engine.registry().getOrCreate(interest.account());
+        count.incrementAndGet();
+        subs.put(interest, subscribe(account, interest, weight));
+    }
+
+    private Sub subscribe(LocalAccount account, Interest interest, int weight) {
+        Sub sub = Sub.ofRoute(account, interest.pattern(), interest.queue(), route, weight);
+        sub.filter = permissions().keptBack(interest.pattern());
+        account.add(sub);
+        return sub;
+    }
+
+    private void remove(Interest interest) {
+        Map<Interest, Sub> subs = byAccount.get(interest.account());
+        Sub known = subs == null ? null : subs.remove(interest);
+        if (known == null) {
+            return;
+        }
+        if (subs.isEmpty()) {
+            byAccount.remove(interest.account());
+        }
+        count.decrementAndGet();
+        known.account.remove(known);
+    }
+
+    /** The permissions have changed. What is exported before and after is never out of its graph. */
+    void judgeAgain() {
+        Map<Interest, Integer> wanted = new HashMap<>(refused);
+        byAccount.values().forEach(subs -> subs.forEach((interest, sub) -> wanted.put(interest, sub.weight())));
+        wanted.forEach(this::set);
     }
 
     /** An account was made anew: it must know what is wanted of it. */
     void accountCreated(LocalAccount account) {
         Map<Interest, Sub> subs = byAccount.get(account.name());
-        if (subs == null) {
-            return;
+        if (subs != null) {
+            subs.replaceAll(
+                    (interest, sub) -> sub.account == account ? sub : subscribe(account, interest, sub.weight()));
         }
-        subs.replaceAll((interest, sub) -> {
-            if (sub.account == account) {
-                return sub;
-            }
-            Sub again = Sub.ofRoute(account, interest.pattern(), interest.queue(), route, sub.weight());
-            account.add(again);
-            return again;
-        });
     }
 
     void clear() {
         byAccount.values().forEach(subs -> subs.values().forEach(sub -> sub.account.remove(sub)));
         byAccount.clear();
+        refused.clear();
         count.set(0);
     }
 

@@ -20,8 +20,8 @@ final class RemoteNode {
     /** What it said last; the mesh's thread. */
     RouteInfo info;
 
-    /** Where others can dial it; null when that is not known. The mesh's thread. */
-    RouteAddress address;
+    /** Where others can dial it; null when that is not known. Written by the mesh's thread. */
+    volatile RouteAddress address;
 
     /** Whether listeners were told of it; the mesh's thread. */
     boolean announced;
@@ -40,6 +40,23 @@ final class RemoteNode {
 
     void set(int slot, RouteConnection connection) {
         connections.set(slot, connection);
+    }
+
+    /** It said something new of itself; its routes follow. */
+    void hear(RouteInfo said) {
+        info = said;
+        for (RouteConnection connection : open()) {
+            connection.onLoop(() -> {
+                connection.setRemote(said);
+                connection.follow();
+            });
+        }
+    }
+
+    /** Whether one of these addresses is its own; from any thread. */
+    boolean isAmong(List<RouteAddress> addresses) {
+        RouteAddress own = address;
+        return own != null && addresses.stream().anyMatch(one -> one.hostPort().equals(own.hostPort()));
     }
 
     boolean isComplete() {

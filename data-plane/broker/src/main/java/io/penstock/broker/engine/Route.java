@@ -97,17 +97,20 @@ final class Route {
         }
 
         void plain(Sub sub) {
+            if (isKeptFrom(sub)) {
+                return;
+            }
             if (sub.isRemote()) {
                 wantsAll.set(place(sub.route), true);
                 return;
             }
-            Hop hop = hop(sub);
-            if (hop != null) {
-                plain.add(hop);
-            }
+            plain.add(hop(sub));
         }
 
         void member(Sub sub) {
+            if (isKeptFrom(sub)) {
+                return;
+            }
             if (sub.isRemote()) {
                 int place = place(sub.route);
                 int[] weights = elsewhere.getOrDefault(sub.queue, new int[0]);
@@ -116,18 +119,16 @@ final class Route {
                 elsewhere.put(sub.queue, wider);
                 return;
             }
-            Hop hop = hop(sub);
-            if (hop != null) {
-                here.computeIfAbsent(sub.queue, key -> new ArrayList<>(4)).add(hop);
-            }
+            here.computeIfAbsent(sub.queue, key -> new ArrayList<>(4)).add(hop(sub));
+        }
+
+        private boolean isKeptFrom(Sub sub) {
+            DenyFilter filter = sub.filter;
+            // The account check stands here although the graph is the account's own: it costs nothing per message.
+            return sub.account != account || (filter != null && filter.denies(subject));
         }
 
         private Hop hop(Sub sub) {
-            DenyFilter filter = sub.filter;
-            // The account check stands here although the graph is the account's own: it costs nothing per message.
-            if (sub.account != account || (filter != null && filter.denies(subject))) {
-                return null;
-            }
             byte[] shown =
                     sub.rewrite == null ? null : sub.rewrite.rewrite(subject).getBytes(StandardCharsets.ISO_8859_1);
             return new Hop(sub, shown);

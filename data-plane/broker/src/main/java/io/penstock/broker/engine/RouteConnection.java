@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.TraceOptions;
 import io.penstock.broker.route.ClusterOptions;
+import io.penstock.broker.route.RouteAddress;
 import io.penstock.broker.route.RouteInfo;
 import io.penstock.broker.route.RouteSlots;
 import io.penstock.broker.route.RouteSnapshot;
@@ -39,11 +40,15 @@ final class RouteConnection extends Wire {
 
     private final String host;
     private final int port;
-    private final ClusterOptions options;
+
+    /** Those in force on this route; written by the loop. */
+    private volatile ClusterOptions options;
+
     private RouteInput input;
+    private boolean reportedSlow;
     private boolean encrypted;
 
-    /** Set on the loop before the mesh knows of it. */
+    /** Set on the loop, first before the mesh knows of it. */
     private volatile RouteInfo remote;
 
     private volatile int slot;
@@ -71,8 +76,34 @@ final class RouteConnection extends Wire {
         LOG.info("{}:{} - rid:{} - Route connection created", host, port, id);
     }
 
-    /** On the loop. */
-    void applyTrace() {
+    /**
+     * Follows what this node and the other want now. What the two agreed on in the greeting cannot change: then the route is
+     * closed, and dialled again. On the loop.
+     */
+    void follow() {
+        applyTrace();
+        if (!session.isOpen()) {
+            return;
+        }
+        ClusterOptions before = options;
+        options = mesh.options();
+        RouteInfo ours = mesh.info();
+        if (!RouteSlots.between(ours, remote).equals(slots)
+                || !session.compress(ours.compression().with(remote.compression()))) {
+            close(ClosedReason.ROUTE_REMOVED, null);
+            return;
+        }
+        if (!options.permissions().equals(before.permissions())) {
+            interest.judgeAgain();
+            feed.tellAll();
+        }
+        keepAlive().setMax(options.pingMax());
+        if (!options.pingInterval().equals(before.pingInterval())) {
+            keepAlive().setInterval(options.pingInterval().toNanos());
+        }
+    }
+
+    private void applyTrace() {
         TraceOptions wanted = engine.options().trace();
         trace = wanted.clients() ? new RouteTrace(wanted, this) : null;
     }
@@ -116,6 +147,15 @@ final class RouteConnection extends Wire {
 
     void setRemote(RouteInfo info) {
         remote = info;
+    }
+
+    /** Where others can dial the node at the other end; null when it does not say. */
+    RouteAddress listenerAddress() {
+        RouteInfo said = remote;
+        if (said.port() <= 0) {
+            return null;
+        }
+        return new RouteAddress(ClientUrls.isAny(said.host()) ? host : said.host(), said.port(), null, null);
     }
 
     /** Which of the connections between the two nodes it is. */
@@ -170,8 +210,19 @@ final class RouteConnection extends Wire {
 
     @Override
     void reportSlow(ClosedReason reason) {
-        mesh.counters().slow.increment();
+        if (!reportedSlow) {
+            reportedSlow = true;
+            mesh.counters().slow.increment();
+        }
         LOG.warn("{} - rid:{} - Slow Consumer Detected: {}", host, id, reason);
+    }
+
+    @Override
+    boolean bearsSlow() {
+        if (options.retryWrites()) {
+            reportSlow(ClosedReason.SLOW_CONSUMER_WRITE_DEADLINE);
+        }
+        return options.retryWrites();
     }
 
     @Override
@@ -214,6 +265,7 @@ final class RouteConnection extends Wire {
                 interest.count(),
                 account == null ? "" : account,
                 session.compression().text(),
+                info.permissions(),
                 withInterest ? listInterest() : List.of());
     }
 

@@ -1,12 +1,16 @@
 package io.penstock.broker.engine;
 
 import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.handler.codec.compression.SnappyFrameDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.auth.Secrets;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.CompressionMode;
+import io.penstock.broker.route.FrameEncoder;
+import io.penstock.broker.route.NodeTls;
 import io.penstock.broker.route.RouteConnect;
 import io.penstock.broker.route.RouteInfo;
 import io.penstock.broker.route.RouteParser;
@@ -16,7 +20,6 @@ import io.penstock.broker.route.WireName;
 import io.penstock.protocol.ParseFailure;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -59,6 +62,11 @@ final class RouteSession implements RouteSink {
     /** Null when the other side dialled. */
     private final RouteDial dial;
 
+    /** What this node says in the greeting, and both sides go by, whatever a reload makes of it meanwhile. */
+    private final RouteInfo said;
+
+    private final NodeTls tls;
+
     private final RouteParser parser;
     private final AccountTable accounts;
     /** Written by the loop. */
@@ -80,6 +88,8 @@ final class RouteSession implements RouteSink {
         this.engine = route.engine;
         this.mesh = route.mesh;
         this.dial = dial;
+        this.said = mesh.info();
+        this.tls = mesh.tls();
         this.parser = new RouteParser(this, engine.options().maxControlLine() * LINE_FACTOR);
         this.accounts = new AccountTable(engine.registry());
     }
@@ -92,8 +102,19 @@ final class RouteSession implements RouteSink {
         return stage == Stage.OPEN;
     }
 
+    /** What is done to the bytes sent now: off, or a level. From any thread. */
     CompressionMode compression() {
-        return compression;
+        CompressionMode mode = compression;
+        return mode == CompressionMode.AUTO ? options().thresholds().level(route.roundTripNanos()) : mode;
+    }
+
+    /** Changes the level; false when that would begin or end the frames, which only a greeting can. */
+    boolean compress(CompressionMode mode) {
+        if ((mode == CompressionMode.OFF) != (compression == CompressionMode.OFF)) {
+            return false;
+        }
+        compression = mode;
+        return true;
     }
 
     long inMessages() {
@@ -116,8 +137,7 @@ final class RouteSession implements RouteSink {
                 most + (options().tls() == null ? 0 : options().tls().timeout().toMillis()),
                 TimeUnit.MILLISECONDS);
         if (dial == null) {
-            route.send(mesh.info().line());
-            RouteTls tls = mesh.tls();
+            route.send(said.line());
             if (tls != null) {
                 // INFO goes in the clear, so it must be past the place where TLS will stand.
                 route.lane.flush();
@@ -137,9 +157,6 @@ final class RouteSession implements RouteSink {
                         route.id,
                         done.cause().toString());
                 refusal = "TLS handshake: " + done.cause().getMessage();
-                route.close(ClosedReason.TLS_HANDSHAKE_FAILURE, null);
-            } else if (!mesh.tls().isPinned(handler.engine().getSession())) {
-                LOG.warn("{} - rid:{} - the node's certificate is not pinned", route.host(), route.id);
                 route.close(ClosedReason.TLS_HANDSHAKE_FAILURE, null);
             } else if (dial != null) {
                 greet();
@@ -171,7 +188,6 @@ final class RouteSession implements RouteSink {
 
     /** The dialled side has said who it is. */
     private void answer(RouteInfo info) {
-        RouteTls tls = mesh.tls();
         if (info.node().serverId().equals(engine.identity().id())) {
             finish(RouteDial.Outcome.SELF, null);
             route.close(ClosedReason.DUPLICATE_ROUTE, null);
@@ -200,11 +216,10 @@ final class RouteSession implements RouteSink {
             user = options().user();
             password = mesh.dialSecret();
         }
-        RouteInfo self = mesh.info();
         RouteConnect connect = new RouteConnect(
-                engine.identity().id(), self.node().cluster(), self.dynamicCluster(), user, password, false);
+                engine.identity().id(), said.node().cluster(), said.dynamicCluster(), user, password, false);
         route.send(connect.line(options().tls() != null));
-        route.send(self.withIndex(dial.slot()).line());
+        route.send(said.withIndex(dial.slot()).line());
         route.send(PING);
         route.lane.flush();
     }
@@ -224,14 +239,13 @@ final class RouteSession implements RouteSink {
             route.close(ClosedReason.PARSE_ERROR, null);
             return;
         }
-        RouteInfo self = mesh.info();
         if (connect.client()) {
             route.close(ClosedReason.INCORRECT_PORT, ErrorText.ROUTE_PORT);
-        } else if (!self.dynamicCluster()
+        } else if (!said.dynamicCluster()
                 && !connect.dynamicCluster()
-                && !self.node().cluster().equals(connect.cluster())) {
+                && !said.node().cluster().equals(connect.cluster())) {
             String error = "Rejecting connection, cluster name \"" + connect.cluster() + "\" does not match \""
-                    + self.node().cluster() + "\"";
+                    + said.node().cluster() + "\"";
             LOG.error("{} - rid:{} - {}", route.host(), route.id, error);
             route.close(ClosedReason.CLUSTER_NAME_CONFLICT, error);
         }
@@ -260,16 +274,16 @@ final class RouteSession implements RouteSink {
     private void judge() {
         stage = Stage.JUDGED;
         parser.stop();
-        String user = options().user();
-        if (user == null) {
+        if (!options().asksForPassword()) {
             place();
             return;
         }
-        RouteConnect said = connect;
+        String user = options().user();
+        RouteConnect shown = connect;
         // A hashed secret takes longer than a loop may be held up.
         Thread.startVirtualThread(() -> {
-            boolean secret = Secrets.matches(options().password(), said.password() == null ? "" : said.password());
-            boolean known = secret && user.equals(said.user());
+            boolean secret = Secrets.matches(options().password(), shown.password() == null ? "" : shown.password());
+            boolean known = secret && user.equals(shown.user());
             route.onLoop(() -> {
                 if (stage != Stage.JUDGED) {
                     return;
@@ -286,9 +300,7 @@ final class RouteSession implements RouteSink {
     /** Finds out which connection it is, and asks the mesh. */
     private void place() {
         RouteInfo theirs = route.remote();
-        RouteInfo ours = mesh.info();
-        RouteSlots between =
-                RouteSlots.common(ours.poolSize(), ours.accounts(), theirs.poolSize(), Set.copyOf(theirs.accounts()));
+        RouteSlots between = RouteSlots.between(said, theirs);
         int slot = dial != null ? dial.slot() : Math.max(0, theirs.poolIndex());
         if (slot >= between.count()) {
             refuse(ClosedReason.PROTOCOL_VIOLATION, "no connection " + slot + " between these nodes");
@@ -330,10 +342,13 @@ final class RouteSession implements RouteSink {
         }
         // Everything in the clear, and PONG before any interest.
         route.lane.flush();
-        compression = options().compression().with(route.remote().compression());
+        compression = said.compression().with(route.remote().compression());
         ChannelHandlerContext decoder = null;
         if (compression != CompressionMode.OFF) {
-            decoder = RouteCompression.install(route, compression);
+            ChannelPipeline pipeline = route.channel().pipeline();
+            pipeline.addBefore("route", "decompress", new SnappyFrameDecoder(true));
+            pipeline.addBefore("route", "compress", new FrameEncoder(this::compression));
+            decoder = pipeline.context("decompress");
         }
         stage = Stage.OPEN;
         parser.open();
@@ -342,6 +357,11 @@ final class RouteSession implements RouteSink {
         finish(RouteDial.Outcome.OPENED, null);
         parser.resume();
         route.input().readDeferred(decoder);
+        // A reload during the greeting told open routes alone.
+        if (!said.equals(mesh.info())) {
+            sendWhenOpen(mesh.info().line());
+        }
+        route.follow();
     }
 
     /** Sends a line that is of no use before the route is open. */
@@ -389,7 +409,7 @@ final class RouteSession implements RouteSink {
             route.trace.heardInterest(account, pattern, queue, weight);
         }
         String name = account == null ? route.slots().account(route.slot()) : WireName.decode(account);
-        route.interest.set(name, pattern, queue, weight);
+        route.interest.set(new Interest(name, pattern, queue), weight);
     }
 
     @Override

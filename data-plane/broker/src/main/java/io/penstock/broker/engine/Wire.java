@@ -64,7 +64,7 @@ abstract class Wire {
     /** It does not answer PINGs any more. */
     abstract void stale();
 
-    /** It is about to be closed for not reading. */
+    /** It does not read fast enough. */
     abstract void reportSlow(ClosedReason reason);
 
     /** Gives up everything that it holds; called once. */
@@ -72,6 +72,11 @@ abstract class Wire {
 
     /** Bytes that are no message are about to be added. */
     abstract void sending(byte[] bytes);
+
+    /** It missed the write deadline but took something: whether it stays. */
+    boolean bearsSlow() {
+        return false;
+    }
 
     /** The account whose counters its messages go into, or null. */
     LocalAccount boundAccount() {

@@ -1,5 +1,6 @@
 package io.penstock.broker.permission;
 
+import io.penstock.protocol.Subjects;
 import java.util.List;
 
 /**
@@ -12,6 +13,13 @@ public record SubjectPermission(List<String> allow, List<String> deny) {
     public SubjectPermission {
         allow = List.copyOf(allow);
         deny = List.copyOf(deny);
+    }
+
+    /** Of entries as people write them. */
+    public static SubjectPermission ofUtf8(List<String> allow, List<String> deny) {
+        return new SubjectPermission(
+                allow.stream().map(Subjects::fromUtf8).toList(),
+                deny.stream().map(Subjects::fromUtf8).toList());
     }
 
     public boolean isUnlimited() {

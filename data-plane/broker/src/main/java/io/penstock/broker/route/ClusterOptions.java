@@ -17,14 +17,18 @@ import java.util.Set;
  * @param password its secret, plain or bcrypt
  * @param authTimeout time for a dialling node to show it; default 2 s
  * @param tls certificates of routes, or null; with them every route is encrypted and both sides are verified
+ * @param callerNames names of which the certificate of a dialling node must have one, in place of the password; empty for none
+ * @param permissions which subjects cross routes; default all
  * @param connectRetries how often a node learnt from others is dialled again after the first failure; default 0
  * @param connectBackoff whether the wait between dials doubles up to 30 s instead of staying at 1 s
  * @param poolSize connections to each node that accounts share; at least 1, default 3
  * @param accounts accounts with a connection of their own
  * @param compression what this node wants; default {@link CompressionMode#ACCEPT}
+ * @param thresholds by which {@link CompressionMode#AUTO} chooses
  * @param pingInterval time between PINGs; default 30 s
  * @param pingMax PINGs that may be unanswered; default 2
- * @param writeDeadline how long written bytes may wait for the other node before the route is closed; default 10 s
+ * @param writeDeadline how long written bytes may wait for the other node; default 10 s
+ * @param retryWrites whether a route that misses that deadline stays as long as it takes anything; default true
  * @param peerListen {@code host:port} of the peer link, port -1 or 0 for any; null for the host of the routes
  */
 public record ClusterOptions(
@@ -37,22 +41,32 @@ public record ClusterOptions(
         String password,
         Duration authTimeout,
         TlsOptions tls,
+        Set<CallerName> callerNames,
+        RoutePermissions permissions,
         int connectRetries,
         boolean connectBackoff,
         int poolSize,
         Set<String> accounts,
         CompressionMode compression,
+        RoundTripThresholds thresholds,
         Duration pingInterval,
         int pingMax,
         Duration writeDeadline,
+        boolean retryWrites,
         String peerListen) {
 
     public ClusterOptions {
         routes = List.copyOf(routes);
         accounts = Set.copyOf(accounts);
+        callerNames = Set.copyOf(callerNames);
         if (poolSize < 1) {
             throw new IllegalArgumentException("pool_size must be at least 1, not " + poolSize);
         }
+    }
+
+    /** Whether a node that dials must show user and password. */
+    public boolean asksForPassword() {
+        return user != null && callerNames.isEmpty();
     }
 
     public static Builder builder() {
@@ -70,6 +84,10 @@ public record ClusterOptions(
         private String password;
         private Duration authTimeout = Duration.ofSeconds(2);
         private TlsOptions tls;
+        private Set<CallerName> callerNames = Set.of();
+        private RoutePermissions permissions = RoutePermissions.ALL;
+        private RoundTripThresholds thresholds = RoundTripThresholds.DEFAULT;
+        private boolean retryWrites = true;
         private int connectRetries;
         private boolean connectBackoff;
         private int poolSize = 3;
@@ -93,14 +111,18 @@ public record ClusterOptions(
                     password,
                     authTimeout,
                     tls,
+                    callerNames,
+                    permissions,
                     connectRetries,
                     connectBackoff,
                     poolSize,
                     accounts,
                     compression,
+                    thresholds,
                     pingInterval,
                     pingMax,
                     writeDeadline,
+                    retryWrites,
                     peerListen);
         }
 
@@ -146,6 +168,26 @@ public record ClusterOptions(
 
         public Builder tls(TlsOptions value) {
             tls = value;
+            return this;
+        }
+
+        public Builder callerNames(Set<CallerName> value) {
+            callerNames = value;
+            return this;
+        }
+
+        public Builder permissions(RoutePermissions value) {
+            permissions = value;
+            return this;
+        }
+
+        public Builder thresholds(RoundTripThresholds value) {
+            thresholds = value;
+            return this;
+        }
+
+        public Builder retryWrites(boolean value) {
+            retryWrites = value;
             return this;
         }
 

@@ -1,15 +1,21 @@
 package io.penstock.broker.route;
 
-/** What a node wants of the compression of its routes; the text is that of the configuration. */
+/** What a node wants of the compression of its routes, and what a route does; the text is that of the configuration. */
 public enum CompressionMode {
     /** Never. */
     OFF("off"),
     /** Whatever the other side asks for. */
     ACCEPT("accept"),
-    /** Always. */
+    /** A level by the round trip, see {@link RoundTripThresholds}. */
+    AUTO("s2_auto"),
+    /** Frames with plain bytes: what {@link #AUTO} does on a short way. */
+    UNCOMPRESSED("s2_uncompressed"),
+    /** The first repetition that is found. */
     FAST("s2_fast"),
-    /** When the round trip takes 10 ms or more. */
-    AUTO("s2_auto");
+    /** The longest of a few repetitions. */
+    BETTER("s2_better"),
+    /** The longest of many repetitions. */
+    BEST("s2_best");
 
     private final String text;
 
@@ -31,7 +37,7 @@ public enum CompressionMode {
         return OFF;
     }
 
-    /** What both sides do when one wants this and the other {@code theirs}; never {@link #ACCEPT}. */
+    /** What this side does when it wants this and the other {@code theirs}; never {@link #ACCEPT}. */
     public CompressionMode with(CompressionMode theirs) {
         if (this == OFF || theirs == OFF || (this == ACCEPT && theirs == ACCEPT)) {
             return OFF;

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.broker.permission.SubjectPermission;
+import io.penstock.protocol.Subjects;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -25,6 +27,7 @@ import java.util.TreeSet;
  * @param poolSize shared connections it wants
  * @param poolIndex which connection this one is to be, -1 when that is not said
  * @param accounts accounts it wants a connection of their own for
+ * @param permissions what crosses its routes, for monitoring
  * @param lameDuck whether clients should go elsewhere
  */
 public record RouteInfo(
@@ -42,6 +45,7 @@ public record RouteInfo(
         int poolIndex,
         Set<String> accounts,
         CompressionMode compression,
+        RoutePermissions permissions,
         boolean lameDuck) {
     private static final ObjectMapper JSON = new ObjectMapper();
     /** Level of the protocol between nodes. */
@@ -70,6 +74,7 @@ public record RouteInfo(
                 index,
                 accounts,
                 compression,
+                permissions,
                 lameDuck);
     }
 
@@ -90,6 +95,7 @@ public record RouteInfo(
                 -1,
                 accounts,
                 compression,
+                permissions,
                 lameDuck);
     }
 
@@ -116,6 +122,8 @@ public record RouteInfo(
         list(json, "ws_connect_urls", webSocketUrls);
         flag(json, "ldm", lameDuck);
         json.put("compression", compression.text());
+        subjects(json, "import", permissions.imports());
+        subjects(json, "export", permissions.exports());
         json.put("route_pool_size", poolSize);
         if (poolIndex >= 0) {
             json.put("route_pool_idx", poolIndex);
@@ -131,6 +139,22 @@ public record RouteInfo(
             json.put("peer_port", node.peerPort());
         }
         return ("INFO " + json + "\r\n").getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Writes one direction of permissions as INFO and monitoring show it; nothing when all is allowed. */
+    public static void subjects(ObjectNode json, String name, SubjectPermission permission) {
+        if (!permission.isUnlimited()) {
+            ObjectNode lists = json.putObject(name);
+            list(
+                    lists,
+                    "allow",
+                    permission.allow().stream().map(Subjects::toUtf8).toList());
+            list(lists, "deny", permission.deny().stream().map(Subjects::toUtf8).toList());
+        }
+    }
+
+    private static SubjectPermission subjects(JsonNode lists) {
+        return SubjectPermission.ofUtf8(texts(lists.path("allow")), texts(lists.path("deny")));
     }
 
     private static void flag(ObjectNode json, String name, boolean value) {
@@ -193,6 +217,7 @@ public record RouteInfo(
                 json.path("route_pool_idx").asInt(-1),
                 Set.copyOf(texts(json.path("route_accounts"))),
                 CompressionMode.of(json.path("compression").asText("")),
+                new RoutePermissions(subjects(json.path("import")), subjects(json.path("export"))),
                 json.path("ldm").asBoolean());
     }
 

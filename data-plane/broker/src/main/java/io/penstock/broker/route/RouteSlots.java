@@ -21,7 +21,11 @@ public record RouteSlots(int pool, List<String> dedicated) {
     }
 
     /** What two nodes have in common. */
-    public static RouteSlots common(int pool, Set<String> accounts, int theirPool, Set<String> theirAccounts) {
+    public static RouteSlots between(RouteInfo ours, RouteInfo theirs) {
+        return common(ours.poolSize(), ours.accounts(), theirs.poolSize(), theirs.accounts());
+    }
+
+    static RouteSlots common(int pool, Set<String> accounts, int theirPool, Set<String> theirAccounts) {
         TreeSet<String> both = new TreeSet<>(accounts);
         both.retainAll(theirAccounts);
         return new RouteSlots(Math.max(1, Math.min(pool, theirPool)), List.copyOf(both));

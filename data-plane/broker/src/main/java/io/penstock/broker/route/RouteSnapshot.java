@@ -11,6 +11,7 @@ import java.util.List;
  * @param configured whether the other node is named by the configuration
  * @param account the account it is reserved for, or empty
  * @param compression what is in force
+ * @param permissions those of the other node
  * @param interest patterns the other node wants, empty unless asked for
  */
 public record RouteSnapshot(
@@ -32,6 +33,7 @@ public record RouteSnapshot(
         int subscriptions,
         String account,
         String compression,
+        RoutePermissions permissions,
         List<RouteInterest> interest) {
 
     /**

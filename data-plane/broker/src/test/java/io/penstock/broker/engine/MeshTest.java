@@ -9,6 +9,7 @@ import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.ClusterView;
 import io.penstock.broker.route.CompressionMode;
 import io.penstock.broker.route.NodeDescription;
+import io.penstock.broker.route.RoundTripThresholds;
 import io.penstock.broker.route.RouteAddress;
 import io.penstock.broker.route.RouteSnapshot;
 import java.net.BindException;
@@ -252,15 +253,18 @@ class MeshTest {
     @Test
     void compressionIsWhatBothWant() throws Exception {
         assertCompression(CompressionMode.FAST, CompressionMode.ACCEPT, "s2_fast");
-        assertCompression(CompressionMode.AUTO, CompressionMode.AUTO, "s2_auto");
+        assertCompression(CompressionMode.AUTO, CompressionMode.AUTO, "s2_uncompressed");
+        assertCompression(CompressionMode.BETTER, CompressionMode.BEST, "s2_better");
+        assertCompression(CompressionMode.ACCEPT, CompressionMode.BEST, "s2_best");
         assertCompression(CompressionMode.FAST, CompressionMode.OFF, "off");
         assertCompression(CompressionMode.ACCEPT, CompressionMode.ACCEPT, "off");
     }
 
     private static void assertCompression(CompressionMode here, CompressionMode there, String expected)
             throws Exception {
-        try (TestingNodes.Node one =
-                        TestingNodes.node("n1", 0, List.of(), cluster -> cluster.compression(here), MeshTest::nothing);
+        RoundTripThresholds hours = new RoundTripThresholds(List.of(Duration.ofHours(1), Duration.ofHours(2)));
+        try (TestingNodes.Node one = TestingNodes.node(
+                        "n1", 0, List.of(), cluster -> cluster.compression(here).thresholds(hours), MeshTest::nothing);
                 TestingNodes.Node two = TestingNodes.node(
                         "n2",
                         0,

@@ -34,6 +34,16 @@ final class TestingNodes implements AutoCloseable {
             return new RouteAddress("127.0.0.1", broker.clusterAddress().getPort(), null, null);
         }
 
+        /** Reloads with a cluster block that has the routes as they are, and otherwise only this. */
+        void reload(UnaryOperator<ClusterOptions.Builder> cluster) {
+            ClusterOptions.Builder same = ClusterOptions.builder()
+                    .host("127.0.0.1")
+                    .routes(broker.options().cluster().routes());
+            broker.reload(broker.options().toBuilder()
+                    .cluster(cluster.apply(same).build())
+                    .build());
+        }
+
         @Override
         public void close() {
             broker.close();

@@ -10,10 +10,6 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
-import io.netty.handler.ssl.ApplicationProtocolConfig;
-import io.netty.handler.ssl.ClientAuth;
-import io.netty.handler.ssl.IdentityCipherSuiteFilter;
-import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslHandler;
 import io.penstock.storage.StorageException;
 import java.io.IOException;
@@ -33,8 +29,6 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
-import javax.net.ssl.SSLEngine;
-import javax.net.ssl.SSLParameters;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -102,32 +96,11 @@ public final class TcpPeerLinks implements PeerLinks {
 
     private void prepare(SocketChannel channel, LinkConnection connection, InetSocketAddress called) {
         channel.config().setTcpNoDelay(true).setKeepAlive(true);
-        if (options.tls() != null) {
-            channel.pipeline().addLast(tlsHandler(channel, called));
+        SslHandler tls = options.trust().encrypt(channel, called);
+        if (tls != null) {
+            channel.pipeline().addLast(tls);
         }
         channel.pipeline().addLast(connection);
-    }
-
-    private SslHandler tlsHandler(SocketChannel channel, InetSocketAddress called) {
-        boolean client = called != null;
-        JdkSslContext context = new JdkSslContext(
-                options.tls().get(),
-                client,
-                null,
-                IdentityCipherSuiteFilter.INSTANCE,
-                ApplicationProtocolConfig.DISABLED,
-                options.verifyPeers() ? ClientAuth.REQUIRE : ClientAuth.NONE,
-                null,
-                false);
-        if (!client) {
-            return context.newHandler(channel.alloc());
-        }
-        SslHandler handler = context.newHandler(channel.alloc(), called.getHostString(), called.getPort());
-        SSLEngine engine = handler.engine();
-        SSLParameters parameters = engine.getSSLParameters();
-        parameters.setEndpointIdentificationAlgorithm(options.verifyHost() ? "HTTPS" : "");
-        engine.setSSLParameters(parameters);
-        return handler;
     }
 
     // --- the port -------------------------------------------------------------------------------------------------
@@ -335,7 +308,7 @@ public final class TcpPeerLinks implements PeerLinks {
 
         @Override
         public String secret() {
-            return options.secret();
+            return options.trust().secret();
         }
 
         @Override

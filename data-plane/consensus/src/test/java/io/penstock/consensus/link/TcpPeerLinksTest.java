@@ -49,8 +49,7 @@ class TcpPeerLinksTest {
     }
 
     private static LinkOptions patient(String name) {
-        return new LinkOptions(
-                name, "C1", "127.0.0.1", 0, "secret", null, false, false, NEVER_MILLIS, NEVER_MILLIS, 64 << 20);
+        return new LinkOptions(name, "C1", "127.0.0.1", 0, () -> "secret", NEVER_MILLIS, NEVER_MILLIS, 64 << 20);
     }
 
     /** One calls the other: were both to call, what is on its way on the connection that is given up would be lost. */
@@ -250,8 +249,7 @@ class TcpPeerLinksTest {
     @Test
     void tellsOfASilentPeerOnceUntilItIsHeardAgain() throws Exception {
         // Less than the time between two signs of life: silence comes and goes without anybody being away.
-        TcpPeerLinks a = open(
-                new LinkOptions("a", "C1", "127.0.0.1", 0, "secret", null, false, false, 100, NEVER_MILLIS, 1 << 20));
+        TcpPeerLinks a = open(new LinkOptions("a", "C1", "127.0.0.1", 0, () -> "secret", 100, NEVER_MILLIS, 1 << 20));
         TcpPeerLinks b = open("b");
         Events atA = listen(a);
         introduce(a, b);
@@ -263,8 +261,8 @@ class TcpPeerLinksTest {
 
     @Test
     void refusesAboveTheBacklog() throws Exception {
-        TcpPeerLinks a = open(new LinkOptions(
-                "a", "C1", "127.0.0.1", 0, "secret", null, false, false, NEVER_MILLIS, NEVER_MILLIS, 1 << 20));
+        TcpPeerLinks a =
+                open(new LinkOptions("a", "C1", "127.0.0.1", 0, () -> "secret", NEVER_MILLIS, NEVER_MILLIS, 1 << 20));
         TcpPeerLinks b = open("b");
         CompletableFuture<Void> gate = new CompletableFuture<>();
         b.serve("slow", request -> gate.join());
@@ -287,8 +285,8 @@ class TcpPeerLinksTest {
         Events atA = listen(a);
         call(a, b);
         atA.expect("up b");
-        TcpPeerLinks foreign = open(LinkOptions.local("x", "C2", "secret"));
-        TcpPeerLinks ignorant = open(LinkOptions.local("y", "C1", "guess"));
+        TcpPeerLinks foreign = open(LinkOptions.local("x", "C2", () -> "secret"));
+        TcpPeerLinks ignorant = open(LinkOptions.local("y", "C1", () -> "guess"));
         TcpPeerLinks second = open("b");
         for (TcpPeerLinks stranger : List.of(foreign, ignorant, second)) {
             stranger.peer("a", "127.0.0.1", a.port());

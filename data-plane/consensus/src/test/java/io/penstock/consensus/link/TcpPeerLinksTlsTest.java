@@ -37,8 +37,7 @@ class TcpPeerLinksTlsTest {
     }
 
     private static TcpPeerLinks open(String name, SSLContext tls) {
-        LinkOptions local = LinkOptions.local(name, "C1", "secret");
-        return TcpPeerLinks.open(tls == null ? local : local.withTls(() -> tls, true, true));
+        return TcpPeerLinks.open(LinkOptions.local(name, "C1", TestingTls.trust(tls)));
     }
 
     /** Both have called: while the two settle on one connection, what is on its way on the other is lost. */

@@ -100,7 +100,8 @@ final class AccountLimitsReader {
                 case "cluster_traffic" -> {
                     switch (Values.text(value)) {
                         case "system", "" -> {}
-                        case "owner" -> problems.ignored(key, value, "there is no cluster traffic");
+                        case "owner" ->
+                            problems.ignored(key, value, "replication has links of its own and takes no routes");
                         default ->
                             throw new ConfigException(
                                     value.position(), "Expected 'system' or 'owner' string value for \"" + key + "\"");

@@ -1,11 +1,18 @@
 package io.penstock.server.config;
 
 import io.penstock.broker.TlsOptions;
+import io.penstock.broker.auth.PermissionsConfig;
+import io.penstock.broker.permission.SubjectPermission;
+import io.penstock.broker.route.CallerName;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.CompressionMode;
+import io.penstock.broker.route.RoundTripThresholds;
 import io.penstock.broker.route.RouteAddress;
+import io.penstock.broker.route.RoutePermissions;
+import io.penstock.protocol.Subjects;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +34,10 @@ final class ClusterReader extends BlockReader {
         String password;
         Duration authTimeout;
         TlsOptions tls;
+        final Set<CallerName> callerNames = EnumSet.noneOf(CallerName.class);
+        RoutePermissions permissions;
+        RoundTripThresholds thresholds = RoundTripThresholds.DEFAULT;
+        boolean retryWrites = true;
         int connectRetries;
         boolean connectBackoff;
         int poolSize;
@@ -58,6 +69,10 @@ final class ClusterReader extends BlockReader {
                     .password(password)
                     .authTimeout(auth)
                     .tls(tls)
+                    .callerNames(callerNames)
+                    .permissions(Objects.requireNonNullElse(permissions, RoutePermissions.ALL))
+                    .thresholds(thresholds)
+                    .retryWrites(retryWrites)
                     .connectRetries(connectRetries)
                     .connectBackoff(connectBackoff)
                     .poolSize(poolSize == 0 ? 3 : Math.max(1, poolSize))
@@ -82,6 +97,14 @@ final class ClusterReader extends BlockReader {
 
     static void read(ConfigValue value, OptionsDraft options, Problems problems) throws ConfigException {
         new ClusterReader(options, problems).readAll(Values.block("cluster", value));
+        Draft read = options.cluster;
+        if (read.callerNames.contains(CallerName.USER)
+                ? read.user == null
+                : (read.user == null) != (read.password == null)) {
+            problems.error(
+                    value.position(),
+                    "cluster authorization needs both 'user' and 'password', or with verify_and_map 'user' alone");
+        }
     }
 
     @Override
@@ -109,8 +132,8 @@ final class ClusterReader extends BlockReader {
             case "routes" -> routes(value);
             case "cluster_advertise", "advertise" -> draft.advertise = Values.text(value);
             case "no_advertise" -> draft.noAdvertise = Values.flag(value);
-            case "tls" -> draft.tls = TlsReader.read(value, problems).options();
-            case "permissions" -> problems.unavailable(key, value, "permissions of routes are");
+            case "tls" -> tls(TlsReader.readOfRoutes(value, problems));
+            case "permissions" -> draft.permissions = permissions(value);
             case "peer_listen" -> {
                 Values.HostPort listen = Values.listen(value);
                 draft.peerListen = listen.host() + ":" + listen.port();
@@ -134,12 +157,8 @@ final class ClusterReader extends BlockReader {
             case "write_deadline" -> draft.writeDeadline = Values.duration(key, value, problems);
             case "write_timeout" -> {
                 switch (Values.lower(Values.text(value))) {
-                    case "default", "close" -> {}
-                    case "retry" ->
-                        problems.ignored(
-                                key,
-                                value,
-                                "a route that takes nothing for write_deadline is closed and dialled again");
+                    case "default", "retry" -> draft.retryWrites = true;
+                    case "close" -> draft.retryWrites = false;
                     default ->
                         throw new ConfigException(
                                 value.position(), "write_timeout must be 'default', 'close' or 'retry'");
@@ -150,6 +169,46 @@ final class ClusterReader extends BlockReader {
             }
         }
         return true;
+    }
+
+    private void tls(TlsReader.Tls read) {
+        draft.tls = read.options();
+        if (read.mapToUser()) {
+            draft.callerNames.add(CallerName.USER);
+        }
+        if (read.knownUrls()) {
+            draft.callerNames.add(CallerName.KNOWN_HOST);
+        }
+    }
+
+    private RoutePermissions permissions(ConfigValue value) throws ConfigException {
+        PermissionsConfig read = PermissionsReader.read(value, problems);
+        if (read.responses() != null) {
+            throw new ConfigException(value.position(), "Cluster permissions do not support dynamic responses");
+        }
+        for (List<String> entries : List.of(read.subscribeAllow(), read.subscribeDeny())) {
+            for (String entry : entries) {
+                if (!Subjects.isValidPattern(entry)) {
+                    throw new ConfigException(
+                            value.position(), "cluster export: subject \"" + entry + "\" is not a valid subject");
+                }
+            }
+        }
+        return new RoutePermissions(
+                SubjectPermission.ofUtf8(read.publishAllow(), read.publishDeny()),
+                SubjectPermission.ofUtf8(read.subscribeAllow(), read.subscribeDeny()));
+    }
+
+    private void thresholds(String key, ConfigValue value) throws ConfigException {
+        List<Duration> limits = new ArrayList<>();
+        for (ConfigValue item : Values.items(key, value)) {
+            limits.add(Values.duration(key, item, problems));
+        }
+        try {
+            draft.thresholds = limits.isEmpty() ? RoundTripThresholds.DEFAULT : new RoundTripThresholds(limits);
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(value.position(), e.getMessage());
+        }
     }
 
     private void routes(ConfigValue value) throws ConfigException {
@@ -172,11 +231,14 @@ final class ClusterReader extends BlockReader {
                 case "timeout" -> draft.authTimeout = Values.seconds("cluster authorization", one);
                 case "token", "users" ->
                     problems.error(one.position(), "Cluster authorization does not allow multiple users or tokens");
+                case "default_permission", "default_permissions", "permissions" -> {
+                    problems.warn(
+                            one.position(), "setting \"permissions\" within cluster authorization block is deprecated");
+                    // Those of the block itself prevail, whether they come before or after.
+                    draft.permissions = Objects.requireNonNullElse(draft.permissions, permissions(one));
+                }
                 default -> problems.unknown(entry.getKey(), one);
             }
-        }
-        if ((draft.user == null) != (draft.password == null)) {
-            problems.error(value.position(), "cluster authorization needs both 'user' and 'password'");
         }
     }
 
@@ -189,23 +251,22 @@ final class ClusterReader extends BlockReader {
             for (Map.Entry<String, ConfigValue> entry : block.entries().entrySet()) {
                 switch (Values.lower(entry.getKey())) {
                     case "mode" -> compression(key, entry.getValue());
-                    case "thresholds", "rtts", "rtt_thresholds" ->
-                        problems.unavailable(entry.getKey(), entry.getValue(), "thresholds of one's own are");
+                    case "thresholds", "rtt", "rtts", "rtt_thresholds" -> thresholds(entry.getKey(), entry.getValue());
                     default -> problems.unknown(entry.getKey(), entry.getValue());
                 }
             }
             return;
         }
-        switch (Values.lower(Values.text(value))) {
-            case "off", "disabled", "false", "not supported" -> draft.compression = CompressionMode.OFF;
-            case "accept" -> draft.compression = CompressionMode.ACCEPT;
-            case "on", "enabled", "true", "s2_fast", "fast" -> draft.compression = CompressionMode.FAST;
-            case "s2_auto", "auto" -> draft.compression = CompressionMode.AUTO;
-            case "s2_better", "better", "s2_best", "best" ->
-                problems.unavailable(key, value, "the slower levels of compression are");
+        draft.compression = switch (Values.lower(Values.text(value))) {
+            case "off", "disabled", "false", "not supported" -> CompressionMode.OFF;
+            case "accept" -> CompressionMode.ACCEPT;
+            case "on", "enabled", "true", "s2_fast", "fast" -> CompressionMode.FAST;
+            case "s2_auto", "auto" -> CompressionMode.AUTO;
+            case "s2_better", "better" -> CompressionMode.BETTER;
+            case "s2_best", "best" -> CompressionMode.BEST;
             default ->
                 throw new ConfigException(value.position(), "unknown compression mode \"" + Values.text(value) + "\"");
-        }
+        };
     }
 
     /** What {@code --cluster URL} asks for. */

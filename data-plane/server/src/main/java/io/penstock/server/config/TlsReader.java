@@ -42,19 +42,34 @@ final class TlsReader extends BlockReader {
     private boolean first;
     private Duration fallback = Duration.ZERO;
 
+    private boolean knownUrls;
+
+    /** Whether the block is that of routes. */
+    private boolean routes;
+
     private TlsReader(Problems problems) {
         super(problems);
     }
 
     /**
      * @param mapToUser {@code verify_and_map}: the client certificate names the user
+     * @param knownUrls {@code verify_cert_and_check_known_urls}: it names the host of a route
      */
-    record Tls(TlsOptions options, boolean mapToUser) {}
+    record Tls(TlsOptions options, boolean mapToUser, boolean knownUrls) {}
 
     static Tls read(ConfigValue value, Problems problems) throws ConfigException {
+        return new TlsReader(problems).block(value);
+    }
+
+    static Tls readOfRoutes(ConfigValue value, Problems problems) throws ConfigException {
         TlsReader reader = new TlsReader(problems);
-        reader.readAll(Values.block("tls", value));
-        return new Tls(reader.build(value.position()), reader.map);
+        reader.routes = true;
+        return reader.block(value);
+    }
+
+    private Tls block(ConfigValue value) throws ConfigException {
+        readAll(Values.block("tls", value));
+        return new Tls(build(value.position()), map, knownUrls);
     }
 
     /** What the flags {@code --tls…} ask for. */
@@ -111,7 +126,8 @@ final class TlsReader extends BlockReader {
                 }
             }
             case "verify_cert_and_check_known_urls" -> {
-                if (Values.flag(value)) {
+                knownUrls = Values.flag(value);
+                if (knownUrls && !routes) {
                     throw new ConfigException(
                             value.position(), "verify_cert_and_check_known_urls not supported in this context");
                 }

@@ -2,6 +2,9 @@ package io.penstock.server.monitor;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.broker.route.ClusterOptions;
+import io.penstock.broker.route.RouteInfo;
+import io.penstock.broker.route.RoutePermissions;
 import io.penstock.broker.route.RouteSnapshot;
 import io.penstock.broker.route.RouteSnapshot.RouteInterest;
 import io.penstock.protocol.Subjects;
@@ -28,6 +31,8 @@ final class Routez implements Page {
         page.put("server_id", source.broker().identity().id());
         page.put("server_name", source.broker().identity().name());
         page.put("now", now.toString());
+        ClusterOptions cluster = source.broker().options().cluster();
+        permissions(page, cluster == null ? RoutePermissions.ALL : cluster.permissions());
         page.put("num_routes", routes.size());
         ArrayNode entries = page.putArray("routes");
         routes.forEach(route -> entries.add(entry(route, now, wanted)));
@@ -50,6 +55,7 @@ final class Routez implements Page {
         }
         entry.put("uptime", Spans.format(Duration.between(route.started(), now)));
         entry.put("idle", Spans.format(Duration.between(route.lastActivity(), now)));
+        permissions(entry, route.permissions());
         entry.put("pending_size", route.pendingBytes());
         entry.put("in_msgs", route.inMessages());
         entry.put("out_msgs", route.outMessages());
@@ -60,6 +66,11 @@ final class Routez implements Page {
         Nodes.textIfAny(entry, "account", route.account());
         entry.put("compression", route.compression());
         return entry;
+    }
+
+    private static void permissions(ObjectNode node, RoutePermissions permissions) {
+        RouteInfo.subjects(node, "import", permissions.imports());
+        RouteInfo.subjects(node, "export", permissions.exports());
     }
 
     private static void interest(ObjectNode entry, RouteSnapshot route, Query.Subscriptions wanted) {

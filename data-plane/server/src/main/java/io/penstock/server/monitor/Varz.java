@@ -122,7 +122,7 @@ final class Varz implements Page {
         Nodes.flagIfSet(block, "tls_verify", cluster.tls() != null);
         block.put("pool_size", cluster.poolSize());
         block.put("write_deadline", cluster.writeDeadline().toNanos());
-        block.put("write_timeout", "close");
+        block.put("write_timeout", cluster.retryWrites() ? "retry" : "close");
         return block;
     }
 

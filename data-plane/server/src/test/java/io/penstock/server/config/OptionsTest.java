@@ -7,9 +7,11 @@ import static org.assertj.core.api.Assertions.tuple;
 import io.penstock.broker.auth.AccountConfig;
 import io.penstock.broker.auth.PermissionsConfig;
 import io.penstock.broker.auth.UserConfig;
+import io.penstock.broker.permission.SubjectPermission;
 import io.penstock.broker.resolver.ResolverConfig;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.CompressionMode;
+import io.penstock.broker.route.RoutePermissions;
 import io.penstock.broker.sharing.ExportConfig;
 import io.penstock.broker.sharing.ImportConfig;
 import io.penstock.broker.sharing.MappingConfig;
@@ -231,10 +233,6 @@ class OptionsTest {
     void refusesFeaturesThatWouldBeMissed() {
         assertThatThrownBy(() -> load("leafnodes { remotes: [ { url: \"leaf://h:1\" } ] }"))
                 .hasMessageContaining("not available in this version");
-        assertThatThrownBy(() -> load("cluster { port: 1, permissions { import: a } }"))
-                .hasMessageContaining("permissions of routes are not available in this version");
-        assertThatThrownBy(() -> load("cluster { port: 1, compression: s2_best }"))
-                .hasMessageContaining("the slower levels of compression are not available in this version");
         assertThatThrownBy(() -> load("mqtt { port: 1883 }")).hasMessageContaining("MQTT");
         assertThatThrownBy(() -> load("gateway { name: g }")).hasMessageContaining("gateways");
         assertThatThrownBy(() -> load("authorization { auth_callout { issuer: x } }"))
@@ -286,6 +284,47 @@ class OptionsTest {
                 .hasMessageContaining("needs both");
         assertThatThrownBy(() -> load("cluster { port: 1, routes: [\"x y\"] }"))
                 .hasMessageContaining("error parsing route url");
+    }
+
+    private ClusterOptions cluster(String settings) throws Exception {
+        return load("cluster { port: 1, " + settings + " }").options().broker().cluster();
+    }
+
+    @Test
+    void readsPermissionsOfRoutes() throws Exception {
+        RoutePermissions read = cluster("permissions { import: [a, \"b.*\"], export { deny: \"geheim.ö\" } }")
+                .permissions();
+
+        assertThat(read.imports()).isEqualTo(SubjectPermission.ofUtf8(List.of("a", "b.*"), List.of()));
+        assertThat(read.exports()).isEqualTo(SubjectPermission.ofUtf8(List.of(), List.of("geheim.ö")));
+        String old = "authorization { user: u, password: p, permissions { import: old } }";
+        assertThat(cluster(old).permissions().imports().allow()).containsExactly("old");
+        assertThat(cluster("permissions { import: new }, " + old)
+                        .permissions()
+                        .imports()
+                        .allow())
+                .containsExactly("new");
+        assertThatThrownBy(() -> cluster("permissions { export: \"a workers\" }"))
+                .hasMessageContaining("not a valid subject");
+        assertThatThrownBy(() -> cluster("permissions { allow_responses: true }"))
+                .hasMessageContaining("dynamic responses");
+    }
+
+    @Test
+    void readsLevelsAndThresholdsOfCompression() throws Exception {
+        assertThat(cluster("compression: best").compression()).isEqualTo(CompressionMode.BEST);
+        assertThat(cluster("compression { mode: s2_auto, rtt_thresholds: [\"0ms\", \"20ms\"] }")
+                        .thresholds()
+                        .limits())
+                .containsExactly(Duration.ZERO, Duration.ofMillis(20));
+        assertThatThrownBy(() -> cluster("compression { mode: s2_auto, rtt_thresholds: [\"2s\", \"1s\"] }"))
+                .hasMessageContaining("ascending order");
+    }
+
+    @Test
+    void retriesWritesOfRoutesUnlessToldToClose() throws Exception {
+        assertThat(cluster("name: c").retryWrites()).isTrue();
+        assertThat(cluster("write_timeout: close").retryWrites()).isFalse();
     }
 
     @Test

@@ -1,0 +1,45 @@
+package io.penstock.server;
+
+import io.netty.channel.Channel;
+import io.netty.handler.ssl.SslHandler;
+import io.penstock.broker.route.ClusterOptions;
+import io.penstock.broker.route.NodeTls;
+import io.penstock.consensus.link.LinkTrust;
+import java.net.InetSocketAddress;
+import java.util.function.Supplier;
+
+/** The peer links trust whom the routes do: the same secret, the same rules for certificates, also after a reload. */
+final class PeerTrust implements LinkTrust {
+    private final Supplier<ClusterOptions> options;
+
+    /** The options whose files were read into {@link #tls}; the links' thread. */
+    private ClusterOptions read;
+
+    private NodeTls tls;
+
+    PeerTrust(Supplier<ClusterOptions> options) {
+        this.options = options;
+    }
+
+    @Override
+    public String secret() {
+        ClusterOptions cluster = options.get();
+        return cluster.asksForPassword() ? cluster.user() + ":" + cluster.password() : "";
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // equal options of a reload may name files that have changed
+    public SslHandler encrypt(Channel channel, InetSocketAddress called) {
+        ClusterOptions cluster = options.get();
+        if (cluster != read) {
+            tls = NodeTls.of(cluster);
+            read = cluster;
+        }
+        if (tls == null) {
+            return null;
+        }
+        return called == null
+                ? tls.accepting(channel)
+                : tls.dialling(channel, called.getHostString(), called.getPort());
+    }
+}
