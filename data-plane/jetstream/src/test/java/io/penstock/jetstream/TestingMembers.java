@@ -1,7 +1,10 @@
 package io.penstock.jetstream;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.consensus.Checkpointed;
 import io.penstock.consensus.RaftEngine;
 import io.penstock.consensus.RaftGroup;
@@ -38,6 +41,11 @@ final class TestingMembers {
     static final long SECOND = 1_000_000_000L;
     private static final StoreOptions SMALL = new StoreOptions(4096, 300, 600, 3000, 4, 6);
 
+    /** What each node may carry: bytes in files and in memory, -1 for any; replicated assets, 0 for any. */
+    record NodeLimits(long storage, long memory, int haAssets) {
+        static final NodeLimits AMPLE = new NodeLimits(1 << 30, -1, 0);
+    }
+
     /** One node's present life. */
     final class Member {
         final String name;
@@ -50,7 +58,8 @@ final class TestingMembers {
             JetStreamOptions options = JetStreamOptions.builder(Path.of("unused"), name)
                     .clusterName("C")
                     .systemAccount("SYS")
-                    .maxStorage(1 << 30)
+                    .maxStorage(limits.storage())
+                    .maxMemory(limits.memory())
                     .build();
             RaftEngine raft = nodes.engine(name);
             host = new Host(nodes.loop(name), options, new Random(nodes.random().nextLong()), new JsApi(options));
@@ -61,7 +70,14 @@ final class TestingMembers {
                     raft,
                     nodes.links(name),
                     new ClusterSettings(
-                            name, "C", tags.get(name), uniqueTag, 0, () -> founders, account -> {}, 20 * SECOND),
+                            name,
+                            "C",
+                            tags.get(name),
+                            uniqueTag,
+                            limits.haAssets(),
+                            () -> founders,
+                            account -> {},
+                            20 * SECOND),
                     disks.get(name),
                     Path.of("/meta"),
                     Runnable::run);
@@ -72,6 +88,13 @@ final class TestingMembers {
                 host.enable("A", router.client(name), TestingNode.UNLIMITED);
             });
             cluster.serveSystem(system.client(name));
+            if (solo) {
+                openSolo();
+            }
+        }
+
+        private void openSolo() {
+            nodes.loop(name).execute(() -> hosted.start(Host.SOLO, "solo-" + name, List.of(name)));
         }
     }
 
@@ -100,13 +123,17 @@ final class TestingMembers {
             if (lost) {
                 raft.remove(group);
             }
+            start(group, group, lost ? List.of() : assignment.initialVoters());
+            return !lost;
+        }
+
+        private void start(String group, String logName, List<String> voters) {
             StoreDirectory stores =
                     StoreDirectory.open(disks.get(member.name), Path.of("/groups/" + group), SMALL, metrics);
             GroupSnapshots snapshots = new GroupSnapshots(stores.transfer());
-            RaftGroup log =
-                    raft.open(group, nodes.loop(member.name), lost ? List.of() : assignment.initialVoters(), snapshots);
+            RaftGroup log = raft.open(logName, nodes.loop(member.name), voters, snapshots);
             Set<Checkpointed> parts = new LinkedHashSet<>();
-            Engine engine = host.open(group, log, stores, new Parts() {
+            Engine engine = member.host.open(group, log, stores, new Parts() {
                 @Override
                 public void add(Checkpointed part) {
                     parts.add(part);
@@ -118,10 +145,11 @@ final class TestingMembers {
                 }
             });
             snapshots.of(engine);
-            logs.put(group, log);
+            if (engine.replicated()) {
+                logs.put(group, log);
+            }
             checkpoints.put(group, () -> checkpoint(log, stores, parts));
             engine.start();
-            return !lost;
         }
 
         private static void checkpoint(RaftGroup log, StoreDirectory stores, Set<Checkpointed> parts) {
@@ -171,10 +199,18 @@ final class TestingMembers {
     final Map<String, List<String>> tags = new TreeMap<>();
     private final String uniqueTag;
     private final int founders;
+    private final NodeLimits limits;
     private int inboxes;
+    private int ids;
+    private boolean solo;
 
     /** Nodes of which the first {@code founders} start; node {@code nK} lies in zone {@code az:K}. */
     TestingMembers(long seed, int founders, int all, String uniqueTag) {
+        this(seed, founders, all, uniqueTag, NodeLimits.AMPLE);
+    }
+
+    TestingMembers(long seed, int founders, int all, String uniqueTag, NodeLimits limits) {
+        this.limits = limits;
         this.founders = founders;
         this.uniqueTag = uniqueTag;
         List<String> names = new ArrayList<>();
@@ -192,6 +228,13 @@ final class TestingMembers {
                 nodes.crash(name);
             }
         }
+    }
+
+    /** Gives each node the log that streams with one replica need; it counts among its engines then. */
+    TestingMembers withSoloStreams() {
+        solo = true;
+        members.values().forEach(Member::openSolo);
+        return this;
     }
 
     private void begin(String name) {
@@ -262,7 +305,9 @@ final class TestingMembers {
     Set<String> led() {
         Set<String> led = new TreeSet<>();
         members.values()
-                .forEach(m -> m.host.engines().stream().filter(Engine::leading).forEach(e -> led.add(e.group())));
+                .forEach(m -> m.host.engines().stream()
+                        .filter(e -> e.replicated() && e.leading())
+                        .forEach(e -> led.add(e.group())));
         return led;
     }
 
@@ -302,6 +347,51 @@ final class TestingMembers {
     JsonNode publish(String subject, String payload, String id) {
         Message ack = request(router, SECOND, subject, payload, "Nats-Msg-Id", id);
         return ack == null || ack.payload().isEmpty() ? null : TestingNode.json(ack);
+    }
+
+    /** Publishes 60 bytes until there is an answer; its error, 0 when they were stored. */
+    int store(String subject) {
+        String id = "id" + ids++;
+        for (int i = 0; i < 20; i++) {
+            JsonNode ack = publish(subject, "x".repeat(60), id);
+            if (ack != null) {
+                return Answers.error(ack);
+            }
+        }
+        throw new AssertionError("never answered");
+    }
+
+    /** Publishes until that is refused, which must be with this error; how many messages were stored. */
+    int fill(String subject, int refusal) {
+        int stored = 0;
+        for (int error = store(subject); error != refusal; error = store(subject)) {
+            assertThat(error).isZero();
+            assertThat(++stored).isLessThan(1000);
+        }
+        return stored;
+    }
+
+    /** Asks for a stream's info until a leader answers. */
+    JsonNode info(String stream) {
+        for (int i = 0; i < 20; i++) {
+            JsonNode info = api("STREAM.INFO." + stream, "");
+            if (info != null && !info.at("/cluster/leader").asText().isEmpty()) {
+                return info;
+            }
+        }
+        throw new AssertionError("nobody leads " + stream + describe());
+    }
+
+    JsonNode createConsumer(String stream, String name, String more) {
+        return api(
+                "CONSUMER.CREATE." + stream + "." + name,
+                "{\"stream_name\":\"%s\",\"config\":{\"durable_name\":\"%s\"%s}}"
+                        .formatted(stream, name, more.isEmpty() ? "" : "," + more));
+    }
+
+    /** Gives the account these limits on the nodes that run. */
+    void limit(JetStreamLimits account) {
+        members.values().forEach(m -> m.host.enable("A", router.client(m.name), account));
     }
 
     JsonNode update(String name, int replicas, String subject, String more) {

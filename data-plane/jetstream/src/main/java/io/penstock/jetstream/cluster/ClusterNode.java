@@ -239,6 +239,7 @@ public final class ClusterNode implements ClusterMember {
                 duties.introduce(incarnation);
                 duties.step();
                 if (ticks % STATUS_TICKS == 0) {
+                    board.usage().prune(machine.state());
                     duties.leave();
                     duties.confess();
                     adoption.step();

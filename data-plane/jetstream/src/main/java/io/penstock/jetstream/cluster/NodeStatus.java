@@ -13,7 +13,7 @@ import java.util.Map;
  * @param haAssets replicated streams and consumers it carries
  * @param streams streams it leads
  * @param accounts accounts in use there
- * @param usage of streams led there, by account and number of replicas
+ * @param groups what is in each group led there, by its name in the metadata
  * @param led groups led there
  * @param leader who leads the metadata as far as it knows, empty when it knows of nobody
  */
@@ -26,9 +26,16 @@ record NodeStatus(
         @JsonProperty("ha_assets") int haAssets,
         @JsonProperty("streams") int streams,
         @JsonProperty("accounts") List<String> accounts,
-        @JsonProperty("usage") Map<String, Map<Integer, Usage>> usage,
+        @JsonProperty("groups") Map<String, Contents> groups,
         @JsonProperty("led") List<Led> led,
         @JsonProperty("leader") String leader) {
+    /**
+     * What is in a group.
+     *
+     * @param usage by account and number of replicas
+     */
+    record Contents(@JsonProperty("usage") Map<String, Map<Integer, Usage>> usage) {}
+
     /** Bytes and consumers of an account's streams with one number of replicas. */
     record Usage(
             @JsonProperty("memory") long memory,
@@ -56,7 +63,7 @@ record NodeStatus(
 
     NodeStatus {
         accounts = accounts == null ? List.of() : List.copyOf(accounts);
-        usage = usage == null ? Map.of() : Map.copyOf(usage);
+        groups = groups == null ? Map.of() : Map.copyOf(groups);
         led = led == null ? List.of() : List.copyOf(led);
         leader = leader == null ? "" : leader;
     }

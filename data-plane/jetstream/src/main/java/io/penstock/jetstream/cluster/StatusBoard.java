@@ -7,8 +7,6 @@ import io.penstock.consensus.ReplicatedLog.Role;
 import io.penstock.jetstream.runtime.AccountRuntime;
 import io.penstock.jetstream.runtime.Engine;
 import io.penstock.jetstream.runtime.Host;
-import io.penstock.jetstream.runtime.Resources;
-import io.penstock.jetstream.runtime.StreamRuntime;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.StorageType;
@@ -30,6 +28,7 @@ final class StatusBoard {
     private final ClusterSettings settings;
     private final String incarnation;
     private final Peers peers;
+    private final GroupUsage usage;
 
     /** Who leads the metadata. */
     private final Supplier<String> leader;
@@ -56,12 +55,13 @@ final class StatusBoard {
         this.settings = settings;
         this.incarnation = incarnation;
         this.peers = peers;
+        this.usage = new GroupUsage(host);
         peers.on("status", (peer, question) -> {
             take(peer, question);
             return null;
         });
         peers.on("status?", (peer, question) -> JetStreamJson.tree(own()));
-        host.elsewhere(this::elsewhere);
+        host.elsewhere(usage::elsewhere);
     }
 
     void take(String peer, ObjectNode node) {
@@ -70,6 +70,7 @@ final class StatusBoard {
         NodeStatus status = JetStreamJson.readOwn(JetStreamJson.write(fields), NodeStatus.class);
         NodeStatus before = latest.put(peer, status);
         heard.put(peer, host.loop().steady());
+        usage.take(status.groups());
         if (before == null || !before.accounts().equals(status.accounts())) {
             status.accounts().stream()
                     .filter(account -> host.account(account).client() == null)
@@ -82,6 +83,7 @@ final class StatusBoard {
         if (due || !accounts().equals(toldAccounts)) {
             NodeStatus own = own();
             toldAccounts = own.accounts();
+            usage.take(own.groups());
             ObjectNode message = Peers.question("status");
             message.setAll(JetStreamJson.tree(own));
             peers.tellAll(message);
@@ -98,6 +100,10 @@ final class StatusBoard {
             latelyAt = host.loop().steady();
         }
         return lately;
+    }
+
+    GroupUsage usage() {
+        return usage;
     }
 
     Collection<NodeStatus> others() {
@@ -150,31 +156,13 @@ final class StatusBoard {
                 assets,
                 streams,
                 accounts(),
-                usage(),
+                usage.measure(),
                 led(),
                 leader.get());
     }
 
     private static long limit(long configured) {
         return configured < 0 ? Long.MAX_VALUE / 4 : configured;
-    }
-
-    private Map<String, Map<Integer, NodeStatus.Usage>> usage() {
-        Map<String, Map<Integer, NodeStatus.Usage>> all = new TreeMap<>();
-        for (AccountRuntime account : host.accounts()) {
-            for (StreamRuntime stream : account.streams()) {
-                StreamConfig config = stream.machine().config();
-                long bytes = stream.machine().store().state().bytes();
-                boolean memory = config.storage() == StorageType.MEMORY;
-                NodeStatus.Usage one = new NodeStatus.Usage(
-                        memory ? bytes : 0,
-                        memory ? 0 : bytes,
-                        stream.machine().consumers().size());
-                all.computeIfAbsent(account.name(), a -> new TreeMap<>())
-                        .merge(config.numReplicas(), one, NodeStatus.Usage::plus);
-            }
-        }
-        return all;
     }
 
     private List<NodeStatus.Led> led() {
@@ -196,21 +184,5 @@ final class StatusBoard {
                     replicas.stream().allMatch(r -> r.voter() && (r.leader() || (r.current() && !r.offline())))));
         }
         return led;
-    }
-
-    /** What an account uses on other nodes. */
-    private Resources.Usage elsewhere(String account, int tier) {
-        Resources.Usage sum = Resources.Usage.NONE;
-        for (NodeStatus status : latest.values()) {
-            for (var entry : status.usage().getOrDefault(account, Map.of()).entrySet()) {
-                if (tier == 0 || tier == entry.getKey()) {
-                    NodeStatus.Usage usage = entry.getValue();
-                    int times = tier == 0 ? entry.getKey() : 1;
-                    sum = sum.plus(new Resources.Usage(
-                            usage.memory() * times, usage.storage() * times, 0, 0, 0, usage.consumers()));
-                }
-            }
-        }
-        return sum;
     }
 }

@@ -47,27 +47,19 @@ final class StreamLists {
 
     void info(ApiCall call) {
         AccountRuntime account = call.account();
-        Map<Integer, NodeStatus.Usage> used = new TreeMap<>();
-        add(used, board.own(), account.name());
         peers.askAll(
                 Peers.question("status?"),
                 Duration.ofMillis(500),
-                (peer, answer) -> {
-                    board.take(peer, (ObjectNode) answer);
-                    add(used, board.of(peer), account.name());
-                },
+                (peer, answer) -> board.take(peer, (ObjectNode) answer),
                 () -> {
                     if (account.limits() != null) {
-                        Responder.ok(call, "account_info_response", new Usages(machine.state()).show(account, used));
+                        GroupUsage usage = board.usage();
+                        usage.take(usage.measure());
+                        ObjectNode shown = new Usages(machine.state()).show(account, usage.of(account.name()));
+                        Responder.ok(call, "account_info_response", shown);
                         host.soon();
                     }
                 });
-    }
-
-    private static void add(Map<Integer, NodeStatus.Usage> sum, NodeStatus status, String account) {
-        status.usage()
-                .getOrDefault(account, Map.of())
-                .forEach((replicas, usage) -> sum.merge(replicas, usage, NodeStatus.Usage::plus));
     }
 
     private List<StreamAssignment> matching(ApiCall call, String subject) {

@@ -41,6 +41,9 @@ public final class Host {
     private final Ledger ledger = new Ledger(null);
     private final BatchRoom batches;
 
+    /** What the metadata calls {@link #SOLO} of this node. */
+    private final String ownSolo;
+
     /** Changes of stream configurations: one at a time, each checked against the outcome of the one before. */
     private final ArrayDeque<Runnable> configurations = new ArrayDeque<>();
 
@@ -86,6 +89,7 @@ public final class Host {
         this.options = options;
         this.random = random;
         this.api = api;
+        this.ownSolo = SOLO + ":" + options.serverName();
         this.batches =
                 new BatchRoom(null, options.batches().total(), options.batches().maxTotalBytes());
     }
@@ -228,7 +232,13 @@ public final class Host {
 
     /** The engine of a group by its name in the metadata, or null when this node has no replica of it. */
     Engine assignedEngine(String group) {
-        return group.equals(SOLO + ":" + options.serverName()) ? engines.get(SOLO) : engines.get(group);
+        return engines.get(group.equals(ownSolo) ? SOLO : group);
+    }
+
+    /** Whether this node leads the group that has this name in the metadata. */
+    public boolean leads(String group) {
+        Engine engine = assignedEngine(group);
+        return engine != null && engine.leading();
     }
 
     public boolean clustered() {
@@ -244,7 +254,7 @@ public final class Host {
         return clusterApi;
     }
 
-    /** What accounts use in streams other nodes lead. */
+    /** What accounts use in groups that are not led here. */
     public interface Elsewhere {
         /** @param tier only streams with as many replicas, each once; 0 for all streams, each replica */
         Resources.Usage of(String account, int tier);

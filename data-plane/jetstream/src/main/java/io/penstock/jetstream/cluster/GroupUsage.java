@@ -1,0 +1,129 @@
+package io.penstock.jetstream.cluster;
+
+import io.penstock.jetstream.runtime.Engine;
+import io.penstock.jetstream.runtime.Host;
+import io.penstock.jetstream.runtime.Resources;
+import io.penstock.jetstream.runtime.StreamAssignment;
+import io.penstock.jetstream.runtime.StreamRuntime;
+import io.penstock.protocol.jetstream.StorageType;
+import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * What accounts use in each group, as a leader of it told last. It is kept by group, not by node: so a group counts once
+ * whoever leads it, and goes on counting while nobody does. Owned by the loop.
+ */
+final class GroupUsage {
+    /** Leaders tell once a second: after this long a group is taken to have none. */
+    private static final long SILENT_NANOS = 3_000_000_000L;
+
+    private record Told(NodeStatus.Contents contents, long at) {}
+
+    private final Host host;
+    private final Map<String, Told> told = new HashMap<>();
+
+    /** The groups that removed nodes alone had. Such a node may run on, and tell of them. */
+    private final Set<String> lost = new HashSet<>();
+
+    GroupUsage(Host host) {
+        this.host = host;
+    }
+
+    /** What is in the groups led here. */
+    Map<String, NodeStatus.Contents> measure() {
+        Map<String, NodeStatus.Contents> groups = new TreeMap<>();
+        for (Engine engine : host.engines()) {
+            if (engine.leading()) {
+                String name = engine.replicated()
+                        ? engine.group()
+                        : StreamGroups.solo(host.options().serverName());
+                groups.put(name, new NodeStatus.Contents(usage(engine)));
+            }
+        }
+        return groups;
+    }
+
+    private static Map<String, Map<Integer, NodeStatus.Usage>> usage(Engine engine) {
+        Map<String, Map<Integer, NodeStatus.Usage>> all = new TreeMap<>();
+        for (StreamRuntime stream : engine.led()) {
+            StreamConfig config = stream.machine().config();
+            long bytes = stream.machine().store().state().bytes();
+            boolean memory = config.storage() == StorageType.MEMORY;
+            NodeStatus.Usage one = new NodeStatus.Usage(
+                    memory ? bytes : 0,
+                    memory ? 0 : bytes,
+                    stream.machine().consumers().size());
+            all.computeIfAbsent(stream.account().name(), a -> new TreeMap<>())
+                    .merge(config.numReplicas(), one, NodeStatus.Usage::plus);
+        }
+        return all;
+    }
+
+    /** Takes what a node, this one too, says of the groups it leads. */
+    void take(Map<String, NodeStatus.Contents> groups) {
+        long now = host.loop().steady();
+        groups.forEach((group, contents) -> told.put(group, new Told(contents, now)));
+        told.keySet().removeAll(lost);
+    }
+
+    /** Lets go of what no leader will correct: the streams of a removed node, and accounts that left a silent group. */
+    void prune(MetaState state) {
+        lost.clear();
+        for (NodeEntry node : state.nodes().values()) {
+            if (node.state() == NodeEntry.State.REMOVED) {
+                lost.add(StreamGroups.solo(node.name()));
+            }
+        }
+        told.keySet().removeAll(lost);
+        told.replaceAll((group, last) ->
+                host.loop().steady() - last.at() < SILENT_NANOS ? last : ofAccountsStillIn(state, group, last));
+    }
+
+    private static Told ofAccountsStillIn(MetaState state, String group, Told last) {
+        Set<String> accounts = new HashSet<>();
+        for (StreamAssignment stream : state.inGroup(group)) {
+            accounts.add(stream.account());
+        }
+        Map<String, Map<Integer, NodeStatus.Usage>> usage =
+                new TreeMap<>(last.contents().usage());
+        usage.keySet().retainAll(accounts);
+        return new Told(new NodeStatus.Contents(usage), last.at());
+    }
+
+    /** What an account uses in all groups, by number of replicas. */
+    Map<Integer, NodeStatus.Usage> of(String account) {
+        Map<Integer, NodeStatus.Usage> sum = new TreeMap<>();
+        for (Told last : told.values()) {
+            last.contents()
+                    .usage()
+                    .getOrDefault(account, Map.of())
+                    .forEach((replicas, usage) -> sum.merge(replicas, usage, NodeStatus.Usage::plus));
+        }
+        return sum;
+    }
+
+    /** What an account uses in groups that are not led here, see {@link Host.Elsewhere}. */
+    Resources.Usage elsewhere(String account, int tier) {
+        Resources.Usage sum = Resources.Usage.NONE;
+        for (var group : told.entrySet()) {
+            Map<Integer, NodeStatus.Usage> used =
+                    group.getValue().contents().usage().get(account);
+            if (used == null || host.leads(group.getKey())) {
+                continue;
+            }
+            for (var entry : used.entrySet()) {
+                if (tier == 0 || tier == entry.getKey()) {
+                    NodeStatus.Usage usage = entry.getValue();
+                    int times = tier == 0 ? entry.getKey() : 1;
+                    sum = sum.plus(new Resources.Usage(
+                            usage.memory() * times, usage.storage() * times, 0, 0, 0, usage.consumers()));
+                }
+            }
+        }
+        return sum;
+    }
+}
