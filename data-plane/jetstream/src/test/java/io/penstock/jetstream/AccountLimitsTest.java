@@ -1,5 +1,6 @@
 package io.penstock.jetstream;
 
+import static io.penstock.jetstream.Answers.error;
 import static io.penstock.jetstream.TestingMembers.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -18,8 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** What an account may have in a cluster: of all replicas, or of a tier; for publishes, and for what is restored. */
 class AccountLimitsTest {
-    private final TestingMembers cluster = new TestingMembers(3, 3, 3, "");
-    private int ids;
+    private final TestingMembers cluster = new TestingMembers(3, 3, 3, "").withSoloStreams();
 
     @BeforeEach
     void form() {
@@ -30,39 +30,18 @@ class AccountLimitsTest {
         return new JetStreamLimits(-1, bytes, -1, -1, -1, -1, -1, false, tiers);
     }
 
-    private void limit(JetStreamLimits limits) {
-        cluster.members.values().forEach(m -> m.host.enable("A", cluster.router.client(m.name), limits));
-    }
-
     private void create(String name, int replicas) {
         JsonNode made = cluster.create(name, replicas, "");
         assertThat(made.path("error").isMissingNode()).as(String.valueOf(made)).isTrue();
     }
 
-    /** The error of a publish, 0 when it was stored. */
-    private int publish(String subject) {
-        String id = "id" + ids++;
-        for (int i = 0; i < 20; i++) {
-            JsonNode ack = cluster.publish(subject, "x".repeat(60), id);
-            if (ack != null) {
-                return ack.at("/error/err_code").asInt();
-            }
-        }
-        throw new AssertionError("never answered");
-    }
-
     private int fill(String subject) {
-        int stored = 0;
-        for (int error = publish(subject); error != 10002; error = publish(subject)) {
-            assertThat(error).isZero();
-            assertThat(++stored).isLessThan(1000);
-        }
-        return stored;
+        return cluster.fill(subject, 10002);
     }
 
     @Test
     void withoutTiersEachReplicaCounts() {
-        limit(storage(9_000, Map.of()));
+        cluster.limit(storage(9_000, Map.of()));
         create("R3", 3);
         create("R2", 2);
         int stored = fill("R3.a");
@@ -76,12 +55,56 @@ class AccountLimitsTest {
 
     @Test
     void aTierCountsItsOwnStreamsOnce() {
-        limit(storage(-1, Map.of("R2", storage(3_000, Map.of()), "R3", storage(3_000, Map.of()))));
+        cluster.limit(storage(-1, Map.of("R2", storage(3_000, Map.of()), "R3", storage(3_000, Map.of()))));
         create("R3", 3);
         create("R2", 2);
         int stored = fill("R3.a");
         cluster.nodes.run(5 * SECOND);
         assertThat(fill("R2.a")).isEqualTo(stored);
+    }
+
+    private static JetStreamLimits counts(int streams, int consumers) {
+        return new JetStreamLimits(-1, 3_000, streams, consumers, -1, -1, -1, false, Map.of());
+    }
+
+    @Test
+    void anAccountWithOneTierHasAllItsConsumersUnderIt() {
+        cluster.limit(storage(-1, Map.of("R3", counts(-1, 2))));
+        create("S", 3);
+        assertThat(error(cluster.createConsumer("S", "a", ""))).isZero();
+        assertThat(error(cluster.createConsumer("S", "b", "\"num_replicas\":1")))
+                .isZero();
+        assertThat(error(cluster.createConsumer("S", "c", ""))).isEqualTo(10026);
+    }
+
+    @Test
+    void tiersCountTheirConsumersApart() {
+        cluster.limit(storage(-1, Map.of("R1", counts(-1, 2), "R3", counts(-1, 3))));
+        create("S", 3);
+        for (int i = 0; i < 3; i++) {
+            assertThat(error(cluster.createConsumer("S", "three" + i, ""))).isZero();
+        }
+        for (int i = 0; i < 2; i++) {
+            assertThat(error(cluster.createConsumer("S", "one" + i, "\"num_replicas\":1")))
+                    .isZero();
+        }
+        assertThat(error(cluster.createConsumer("S", "more", ""))).isEqualTo(10026);
+        assertThat(error(cluster.createConsumer("S", "more", "\"num_replicas\":1")))
+                .isEqualTo(10026);
+    }
+
+    @Test
+    void scalingPassesNoLimitOfTheOtherTier() {
+        cluster.limit(storage(-1, Map.of("R1", counts(-1, -1), "R3", counts(1, -1))));
+        create("S", 1);
+        assertThat(error(cluster.update("S", 2, "S.>", ""))).isEqualTo(10120);
+        assertThat(error(cluster.update("S", 3, "S.>", "\"max_bytes\":3001"))).isEqualTo(10047);
+        create("T", 3);
+        assertThat(error(cluster.update("S", 3, "S.>", ""))).isEqualTo(10027);
+        assertThat(cluster.info("S").at("/config/num_replicas").asInt()).isOne();
+        assertThat(error(cluster.update("T", 3, "other.>", ""))).isZero();
+        cluster.api("STREAM.DELETE.T", "");
+        assertThat(error(cluster.update("S", 3, "S.>", ""))).isZero();
     }
 
     private void refuses(StreamConfig config, long bytes, boolean refused) {
@@ -101,17 +124,17 @@ class AccountLimitsTest {
     void whatIsRestoredCountsAsWhatIsPublished() {
         StreamConfig one = StreamConfig.builder().name("S").numReplicas(1).build();
         StreamConfig three = one.toBuilder().numReplicas(3).build();
-        limit(storage(9_000, Map.of()));
+        cluster.limit(storage(9_000, Map.of()));
         refuses(one, 9_000, false);
         refuses(one, 9_001, true);
         refuses(three, 3_000, false);
         refuses(three, 3_001, true);
-        limit(storage(-1, Map.of("R1", storage(3_000, Map.of()), "R3", storage(5_000, Map.of()))));
+        cluster.limit(storage(-1, Map.of("R1", storage(3_000, Map.of()), "R3", storage(5_000, Map.of()))));
         refuses(one, 3_001, true);
         refuses(three, 5_000, false);
         refuses(three, 5_001, true);
         create("R3", 3);
-        publish("R3.a");
+        cluster.store("R3.a");
         cluster.nodes.run(5 * SECOND);
         refuses(one, 3_000, false);
         refuses(three, 5_000, true);
@@ -136,12 +159,12 @@ class AccountLimitsTest {
         assertThat(restore("S", 3, "")).isEqualTo(10130);
         assertThat(restore("T", 5, "")).isEqualTo(10005);
         assertThat(restore("T", 3, ",\"placement\":{\"tags\":[\"none\"]}")).isEqualTo(10005);
-        limit(storage(9_000, Map.of()));
+        cluster.limit(storage(9_000, Map.of()));
         assertThat(restore("T", 1, ",\"max_bytes\":9001")).isEqualTo(10047);
         assertThat(restore("T", 3, ",\"max_bytes\":3001")).isEqualTo(10047);
-        limit(storage(-1, Map.of("R1", storage(-1, Map.of()))));
+        cluster.limit(storage(-1, Map.of("R1", storage(-1, Map.of()))));
         assertThat(restore("T", 3, "")).isEqualTo(10120);
-        limit(new JetStreamLimits(-1, -1, 1, -1, -1, -1, -1, false, Map.of()));
+        cluster.limit(new JetStreamLimits(-1, -1, 1, -1, -1, -1, -1, false, Map.of()));
         assertThat(restore("T", 1, "")).isEqualTo(10027);
         assertThat(cluster.api("STREAM.NAMES", "{}").at("/total").asInt()).isEqualTo(1);
     }

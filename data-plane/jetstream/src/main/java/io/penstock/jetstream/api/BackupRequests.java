@@ -111,6 +111,6 @@ final class BackupRequests {
         long most = config.storage() == StorageType.MEMORY ? limits.memoryBytes() : limits.storageBytes();
         ConsumerConfigRules rules = new ConsumerConfigRules(options, limits, config, false);
         return new Restores.Terms(
-                rules::check, ConsumerChanges.consumerLimit(options, config, limits), most < 0 ? -1 : most + SLACK);
+                rules::check, new ConsumerTiers(options, account, config).mostInAll(), most < 0 ? -1 : most + SLACK);
     }
 }

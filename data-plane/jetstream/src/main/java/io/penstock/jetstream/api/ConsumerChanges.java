@@ -1,12 +1,10 @@
 package io.penstock.jetstream.api;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.JetStreamOptions;
 import io.penstock.jetstream.runtime.AccountRuntime;
 import io.penstock.jetstream.runtime.ApiCall;
 import io.penstock.jetstream.runtime.ConsumerRuntime;
-import io.penstock.jetstream.runtime.Resources;
 import io.penstock.jetstream.runtime.StreamRuntime;
 import io.penstock.jetstream.state.ByteWriter;
 import io.penstock.jetstream.state.ConsumerRules;
@@ -100,19 +98,16 @@ final class ConsumerChanges {
     private void create(
             ApiCall call, StreamRuntime stream, String name, ConsumerConfig asked, Requests.ConsumerCreate request) {
         AccountRuntime account = call.account();
-        JetStreamLimits limits = Resources.limits(account, 1);
-        if (limits == null) {
-            throw JsError.NO_LIMITS.raise();
-        }
-        ConsumerConfig config = new ConsumerConfigRules(
-                        options, limits, ClusterViews.config(stream.engine(), stream.machine()), request.pedantic())
-                .check(asked);
+        StreamConfig parent = ClusterViews.config(stream.engine(), stream.machine());
+        ConsumerTiers tiers = new ConsumerTiers(options, account, parent);
+        ConsumerConfig config =
+                new ConsumerConfigRules(options, tiers.limits(asked), parent, request.pedantic()).check(asked);
         String id = name.isEmpty() ? freeName(stream, account.host().random()) : name;
         if (id.getBytes(StandardCharsets.UTF_8).length > StreamConfigRules.MAX_NAME) {
             throw JsError.CONSUMER_NAME_TOO_LONG.raise(StreamConfigRules.MAX_NAME);
         }
         ConsumerAction action = request.action() == null ? ConsumerAction.CREATE_OR_UPDATE : request.action();
-        int limit = consumerLimit(options, stream.machine().config(), limits);
+        int limit = tiers.mostWith(stream.machine(), config);
         boolean exists = precheck(stream, id, config, action, limit);
         ByteWriter body =
                 new ByteWriter(512).text(id).text(action.wire()).varint(limit).block(JetStreamJson.write(config));
@@ -148,18 +143,6 @@ final class ConsumerChanges {
             throw JsError.CONSUMER_NAME_EXIST.raise();
         }
         return true;
-    }
-
-    /** How many consumers a stream may have, 0 for any number. */
-    static int consumerLimit(JetStreamOptions options, StreamConfig stream, JetStreamLimits limits) {
-        long limit = stream.maxConsumers();
-        if (limit <= 0 || (limits.consumers() > 0 && limits.consumers() < limit)) {
-            limit = limits.consumers();
-        }
-        if (limit <= 0) {
-            limit = options.defaultMaxConsumers();
-        }
-        return (int) Math.max(0, Math.min(limit, Integer.MAX_VALUE));
     }
 
     private static String freeName(StreamRuntime stream, Random random) {

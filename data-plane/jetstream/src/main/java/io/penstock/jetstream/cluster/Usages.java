@@ -83,15 +83,15 @@ final class Usages {
         Reserved reserved = max < 0 && limits.streams() <= 0
                 ? new Reserved(0, 0, 0)
                 : reserved(account.name(), tiered ? config.numReplicas() : 0, config.name());
-        if (before == null && limits.streams() > 0 && reserved.streams() >= limits.streams()) {
+        // A stream that is scaled is a new one to the other tier.
+        boolean enters = before == null || (tiered && before.numReplicas() != config.numReplicas());
+        if (enters && limits.streams() > 0 && reserved.streams() >= limits.streams()) {
             throw JsError.MAXIMUM_STREAMS_LIMIT.raise();
         }
         if (config.maxConsumers() > 0 && limits.consumers() > 0 && config.maxConsumers() > limits.consumers()) {
             throw JsError.MAXIMUM_CONSUMERS_LIMIT.raise();
         }
-        long wanted = config.maxBytes() > 0
-                ? config.maxBytes() * (tiered ? 1 : config.numReplicas())
-                : before == null ? 1 : 0;
+        long wanted = config.maxBytes() > 0 ? config.maxBytes() * (tiered ? 1 : config.numReplicas()) : enters ? 1 : 0;
         if (max >= 0 && (memory ? reserved.memory() : reserved.storage()) + wanted > max) {
             throw memory ? JsError.MEMORY_RESOURCES_EXCEEDED.raise() : JsError.STORAGE_RESOURCES_EXCEEDED.raise();
         }

@@ -10,15 +10,36 @@ import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.RetentionPolicy;
+import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StreamState;
 import io.penstock.storage.StreamStore;
 import java.util.Objects;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.agrona.collections.LongArrayList;
 
 /** What a consumer must obey with regard to the stream and the consumers that are there already. */
 public final class ConsumerRules {
     private ConsumerRules() {}
+
+    /**
+     * How many replicas a consumer counts for in limits, as in nats-server: one without a durable name has one, unless it
+     * asks for more or its stream's retention depends on it. Where it lies is its stream's matter alone.
+     */
+    public static int replicas(ConsumerConfig consumer, StreamConfig stream) {
+        if (consumer.numReplicas() > 0) {
+            return Math.min(consumer.numReplicas(), stream.numReplicas());
+        }
+        boolean fleeting = consumer.durableName().isEmpty() && stream.retention() == RetentionPolicy.LIMITS;
+        return fleeting ? 1 : stream.numReplicas();
+    }
+
+    /** How many of a stream's consumers count towards limits and are of some kind. */
+    public static long count(StreamMachine stream, Predicate<ConsumerConfig> kind) {
+        return stream.consumers().stream()
+                .filter(c -> StreamMachine.counts(c) && kind.test(c.config()))
+                .count();
+    }
 
     /** Checks a request that would create a consumer. */
     public static void checkNew(StreamMachine stream, ConsumerConfig config, ConsumerAction action, int limit) {
@@ -28,7 +49,7 @@ public final class ConsumerRules {
         if (config.direct() || config.sourcing()) {
             return;
         }
-        long counted = stream.consumers().stream().filter(StreamMachine::counts).count();
+        long counted = count(stream, any -> true);
         if (limit > 0 && counted >= limit) {
             throw JsError.MAXIMUM_CONSUMERS_LIMIT.raise();
         }
