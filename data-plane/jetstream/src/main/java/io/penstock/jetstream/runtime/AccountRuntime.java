@@ -66,7 +66,7 @@ public final class AccountRuntime {
     AccountRuntime(Host host, String name) {
         this.host = host;
         this.name = name;
-        this.ledger = new Ledger(host.ledger());
+        this.ledger = new Ledger();
         BatchLimits bounds = host.options().batches();
         this.batches = new BatchRoom(host.batches(), bounds.total(), bounds.maxAccountBytes());
         this.queue =

@@ -1,6 +1,5 @@
 package io.penstock.jetstream.runtime;
 
-import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
 
@@ -9,7 +8,7 @@ final class Hidden {
     private Hidden() {}
 
     static boolean is(StreamMachine stream) {
-        return stream.generation() == 0 && stream.phase() == Phase.IMPORTING;
+        return stream.isHidden();
     }
 
     /** Removes those a process left that ended: a restore ends with the process it began in. */

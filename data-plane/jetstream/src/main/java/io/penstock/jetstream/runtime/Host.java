@@ -38,7 +38,6 @@ public final class Host {
     private final TreeMap<String, Engine> engines = new TreeMap<>();
     private final TreeMap<String, AccountRuntime> accounts = new TreeMap<>();
     private final LinkedHashSet<InternalClient> unflushed = new LinkedHashSet<>();
-    private final Ledger ledger = new Ledger(null);
     private final BatchRoom batches;
 
     /** What the metadata calls {@link #SOLO} of this node. */
@@ -374,9 +373,13 @@ public final class Host {
 
     // --- what everybody needs -------------------------------------------------------------------------------------
 
-    /** Bytes in use by all accounts, in streams led here. */
-    Ledger ledger() {
-        return ledger;
+    /** Bytes of all replicas on this node, in memory or in files. */
+    long storedBytes(boolean memory) {
+        long bytes = 0;
+        for (Engine engine : engines.values()) {
+            bytes += engine.streams().storedBytes().of(memory);
+        }
+        return bytes;
     }
 
     /** Open batches of all accounts, in streams led here. */

@@ -2,7 +2,6 @@ package io.penstock.jetstream.runtime;
 
 import io.penstock.protocol.jetstream.StorageType;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -13,9 +12,6 @@ import java.util.concurrent.atomic.AtomicLong;
 final class Ledger {
     private static final int MOST_REPLICAS = 5;
 
-    /** Where the sums of all accounts are kept; null for that ledger itself. */
-    private final Ledger whole;
-
     private final AtomicLong waitingMemory = new AtomicLong();
     private final AtomicLong waitingStorage = new AtomicLong();
     private List<StreamRuntime> changed = new ArrayList<>();
@@ -24,10 +20,6 @@ final class Ledger {
     private final long[] memory = new long[MOST_REPLICAS + 1];
 
     private final long[] storage = new long[MOST_REPLICAS + 1];
-
-    Ledger(Ledger whole) {
-        this.whole = whole;
-    }
 
     /** Notes that a stream changed; it calls this once until it is settled. */
     void changed(StreamRuntime stream) {
@@ -46,12 +38,9 @@ final class Ledger {
         }
     }
 
-    /** Adds to the sums, here and in the whole. */
+    /** Adds to the sums. */
     void add(StorageType type, int replicas, long bytes) {
         of(type)[Math.min(replicas, MOST_REPLICAS)] += bytes;
-        if (whole != null) {
-            whole.add(type, replicas, bytes);
-        }
     }
 
     private long[] of(StorageType type) {
@@ -61,11 +50,6 @@ final class Ledger {
     /** Bytes on their way into streams of this kind. Any thread. */
     AtomicLong waiting(StorageType type) {
         return type == StorageType.MEMORY ? waitingMemory : waitingStorage;
-    }
-
-    /** Bytes of all streams of this kind, each counted once. */
-    long once(StorageType type) {
-        return Arrays.stream(of(type)).sum();
     }
 
     /** Bytes that count for a tier: of its streams, each once; with tier 0 of all streams, each replica. */

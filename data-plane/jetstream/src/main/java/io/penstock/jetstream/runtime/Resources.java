@@ -98,7 +98,7 @@ public final class Resources {
         account.ledger().settle();
         long used = used(account, config) + bytes * times(account, config);
         long accountMax = memory ? limits.memoryBytes() : limits.storageBytes();
-        long all = host.ledger().once(config.storage());
+        long all = host.storedBytes(memory);
         long serverMax = memory ? host.options().maxMemory() : host.options().maxStorage();
         if ((accountMax >= 0 && used > accountMax) || (serverMax >= 0 && all + bytes > serverMax)) {
             throw (memory ? JsError.MEMORY_RESOURCES_EXCEEDED : JsError.STORAGE_RESOURCES_EXCEEDED).raise();
@@ -130,19 +130,21 @@ public final class Resources {
         JetStreamLimits limits = limits(stream.account(), config.numReplicas());
         long accountMax = limits == null ? -1 : memory ? limits.memoryBytes() : limits.storageBytes();
         Host host = stream.account().host();
-        long serverMax = memory ? host.options().maxMemory() : host.options().maxStorage();
+        // A memory stream with replicas is memory to its account, and files to the node.
+        boolean inMemory = stream.machine().isVolatile();
+        long serverMax = inMemory ? host.options().maxMemory() : host.options().maxStorage();
         if (accountMax < 0 && serverMax < 0) {
             return null;
         }
         AccountRuntime account = stream.account();
-        account.ledger().settle();
         if (accountMax >= 0) {
+            account.ledger().settle();
             long waiting = account.ledger().waiting(config.storage()).get() * times(account, config);
             if (used(account, config) + waiting > accountMax) {
                 return JsError.ACCOUNT_RESOURCES_EXCEEDED.of();
             }
         }
-        if (serverMax >= 0 && host.ledger().once(config.storage()) + size > serverMax) {
+        if (serverMax >= 0 && host.storedBytes(inMemory) + size > serverMax) {
             return JsError.INSUFFICIENT_RESOURCES.of();
         }
         return null;

@@ -100,6 +100,7 @@ public final class StreamRuntime implements StreamEvents {
     // --- bytes in use -----------------------------------------------------------------------------------------
 
     private void changed() {
+        engine.streams().storedBytes().changed(machine);
         if (!unsettled) {
             unsettled = true;
             account.ledger().changed(this);

@@ -500,6 +500,11 @@ public final class StreamMachine implements Checkpointed {
         return inMemory;
     }
 
+    /** Whether it is on its way out of a backup: in the log, and not there for anybody. */
+    public boolean isHidden() {
+        return generation == 0 && phase == Phase.IMPORTING;
+    }
+
     /** Whether a consumer's progress is kept here, and not by the leader alone. */
     public boolean tracks(ConsumerState consumer) {
         return replicated || !consumer.config().memStorage() || config.retention() != RetentionPolicy.LIMITS;

@@ -59,6 +59,7 @@ public final class StreamSet {
     private final Long2ObjectHashMap<Backlog> backlogs = new Long2ObjectHashMap<>();
 
     private final PublishResult publishResult = new PublishResult();
+    private final StoredBytes storedBytes = new StoredBytes();
     private final Listener listener;
 
     /** Whether other nodes keep the same streams: then nothing is left to memory alone. */
@@ -96,6 +97,7 @@ public final class StreamSet {
 
     private void add(StreamMachine machine) {
         streams.put(machine.id(), machine);
+        storedBytes.add(machine);
         if (machine.generation() > 0) {
             byGeneration.put(machine.generation(), machine);
         }
@@ -106,6 +108,7 @@ public final class StreamSet {
     public void close() {
         streams.values().forEach(StreamMachine::close);
         streams.clear();
+        storedBytes.clear();
         byGeneration.clear();
         backlogs.clear();
     }
@@ -172,6 +175,8 @@ public final class StreamSet {
                 return BEHIND;
             }
             return new Refused(JsError.STREAM_STORE_FAILED.of(e.getMessage()));
+        } finally {
+            storedBytes.changed(stream);
         }
     }
 
@@ -239,6 +244,7 @@ public final class StreamSet {
         StreamMachine stream = streams.remove(id);
         if (stream != null) {
             byGeneration.remove(stream.generation(), stream);
+            storedBytes.remove(stream);
             listener.streamRemoved(stream);
             stream.close();
         }
@@ -299,6 +305,7 @@ public final class StreamSet {
     private Object delete(StreamMachine stream) {
         streams.remove(stream.id());
         byGeneration.remove(stream.generation(), stream);
+        storedBytes.remove(stream);
         listener.streamRemoved(stream);
         stream.delete();
         return true;
@@ -400,6 +407,10 @@ public final class StreamSet {
                 .build();
         stream.setConsumerConfig(consumer, next);
         return consumer;
+    }
+
+    public StoredBytes storedBytes() {
+        return storedBytes;
     }
 
     public StreamMachine get(long id) {
