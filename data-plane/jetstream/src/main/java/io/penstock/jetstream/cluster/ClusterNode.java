@@ -67,6 +67,7 @@ public final class ClusterNode implements ClusterMember {
     private final StatusBoard board;
     private final Standing standing;
     private final Formation formation;
+    private final Nodes nodes;
     private final Duties duties;
     private final StreamApi api;
     private final Adoption adoption;
@@ -117,7 +118,7 @@ public final class ClusterNode implements ClusterMember {
         this.board = new StatusBoard(host, groups, settings, incarnation, peers, machine::leader);
         this.standing = new Standing(settings, machine, board, peers, loop);
         this.formation = new Formation(settings, store, peers, loop, incarnation, found -> takePart());
-        Nodes nodes = new Nodes(machine, board, peers, settings);
+        this.nodes = new Nodes(machine, board, peers, settings);
         StreamGroups placing = new StreamGroups(machine, nodes, host.random());
         this.duties = new Duties(settings, machine, formation, peers, board, standing, placing, groups, loop);
         this.api = new StreamApi(host, machine, groups, board, standing, peers, nodes, placing);
@@ -366,6 +367,11 @@ public final class ClusterNode implements ClusterMember {
     @Override
     public Desired desired(StreamMachine stream) {
         return reports.desired(stream);
+    }
+
+    @Override
+    public boolean takesHaAsset(String group) {
+        return nodes.takesHaAsset(group);
     }
 
     @Override

@@ -86,19 +86,6 @@ public final class ClusterReports {
                 ClusterViews.shortName(replica.node()));
     }
 
-    /** Replicated streams and consumers on this node. */
-    private int haAssets() {
-        int assets = 0;
-        for (Engine engine : host.engines()) {
-            if (engine.replicated()) {
-                assets += engine.streams().all().stream()
-                        .mapToInt(s -> 1 + s.consumers().size())
-                        .sum();
-            }
-        }
-        return assets;
-    }
-
     /** What keeps the metadata from being served, in the words clients know; null when nothing does. */
     public String problem() {
         if (!machine.started()) {
@@ -162,7 +149,7 @@ public final class ClusterReports {
                 messages += state.messages();
             }
         }
-        return new Hosted(memory, storage, streams, consumers, messages, memory + storage, haAssets());
+        return new Hosted(memory, storage, streams, consumers, messages, memory + storage, HaAssets.carried(host));
     }
 
     /** A checksum of the metadata: equal on nodes that have applied the same entries. */

@@ -213,7 +213,8 @@ final class Duties {
                     .orElse(null);
             if (stream != null) {
                 try {
-                    propose(StreamApi.moving(stream, stream.config(), placing.find(stream.config(), node.name())));
+                    propose(StreamApi.moving(
+                            stream, stream.config(), placing.elsewhere(stream, stream.config(), node.name())));
                 } catch (JsException e) {
                     LOG.debug("stream {} stays on {}: {}", stream.stream(), node.name(), e.getMessage());
                 }

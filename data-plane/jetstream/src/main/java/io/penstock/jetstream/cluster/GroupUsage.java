@@ -41,7 +41,7 @@ final class GroupUsage {
                 String name = engine.replicated()
                         ? engine.group()
                         : StreamGroups.solo(host.options().serverName());
-                groups.put(name, new NodeStatus.Contents(usage(engine)));
+                groups.put(name, new NodeStatus.Contents(usage(engine), HaAssets.consumers(engine)));
             }
         }
         return groups;
@@ -91,7 +91,17 @@ final class GroupUsage {
         Map<String, Map<Integer, NodeStatus.Usage>> usage =
                 new TreeMap<>(last.contents().usage());
         usage.keySet().retainAll(accounts);
-        return new Told(new NodeStatus.Contents(usage), last.at());
+        return new Told(new NodeStatus.Contents(usage, last.contents().haConsumers()), last.at());
+    }
+
+    /** Consumers of a group that count towards {@code max_ha_assets}: as they are here, or else as its leader told. */
+    int haConsumers(String group) {
+        Engine engine = host.engine(group);
+        if (engine != null) {
+            return HaAssets.consumers(engine);
+        }
+        Told last = told.get(group);
+        return last == null ? 0 : last.contents().haConsumers();
     }
 
     /** What an account uses in all groups, by number of replicas. */

@@ -10,6 +10,7 @@ import java.util.Map;
  * @param free bytes of file storage it could still reserve
  * @param freeMemory bytes of memory storage it could still reserve
  * @param capacity bytes of file storage it has in all
+ * @param memoryCapacity bytes of memory storage it has in all
  * @param haAssets replicated streams and consumers it carries
  * @param streams streams it leads
  * @param accounts accounts in use there
@@ -23,6 +24,7 @@ record NodeStatus(
         @JsonProperty("free") long free,
         @JsonProperty("free_memory") long freeMemory,
         @JsonProperty("capacity") long capacity,
+        @JsonProperty("memory_capacity") long memoryCapacity,
         @JsonProperty("ha_assets") int haAssets,
         @JsonProperty("streams") int streams,
         @JsonProperty("accounts") List<String> accounts,
@@ -33,8 +35,11 @@ record NodeStatus(
      * What is in a group.
      *
      * @param usage by account and number of replicas
+     * @param haConsumers consumers that count towards {@code max_ha_assets}
      */
-    record Contents(@JsonProperty("usage") Map<String, Map<Integer, Usage>> usage) {}
+    record Contents(
+            @JsonProperty("usage") Map<String, Map<Integer, Usage>> usage,
+            @JsonProperty("ha_consumers") int haConsumers) {}
 
     /** Bytes and consumers of an account's streams with one number of replicas. */
     record Usage(

@@ -1,5 +1,7 @@
 package io.penstock.jetstream.cluster;
 
+import io.penstock.jetstream.runtime.StreamAssignment;
+import io.penstock.protocol.jetstream.StorageType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -7,6 +9,9 @@ import java.util.Map;
 
 /** The nodes of the cluster as placement sees them: metadata, links and what they told last. */
 final class Nodes {
+    /** A node never heard of counts as offline and is the last to be taken. Its room is no reason to refuse a stream. */
+    private static final long UNKNOWN_ROOM = Long.MAX_VALUE / 4;
+
     private final MetaMachine machine;
     private final StatusBoard board;
     private final Peers peers;
@@ -49,12 +54,64 @@ final class Nodes {
                     online(node.name()) && status != null,
                     node.state() == NodeEntry.State.DRAINING,
                     Placement.zone(node.tags(), settings.uniqueTag()),
-                    status == null ? 0 : memory ? status.freeMemory() : status.free(),
+                    status == null ? UNKNOWN_ROOM : memory ? status.freeMemory() : status.free(),
                     status == null ? 0 : status.capacity(),
-                    status == null ? 0 : status.haAssets(),
+                    haAssets(node.name(), status),
                     streams.getOrDefault(node.name(), 0)));
         }
         return all;
+    }
+
+    /** What a node told is a second old: good enough to spread by, while a limit needs what was made since. */
+    private int haAssets(String node, NodeStatus status) {
+        if (settings.maxHaAssets() <= 0) {
+            return status == null ? 0 : status.haAssets();
+        }
+        int assets = 0;
+        for (GroupEntry group : machine.state().groups().values()) {
+            if (group.target().contains(node)) {
+                assets +=
+                        machine.state().streamsIn(group.name()) + board.usage().haConsumers(group.name());
+            }
+        }
+        return assets;
+    }
+
+    /** Whether every node of a group may carry one more replicated stream or consumer. */
+    boolean takesHaAsset(String group) {
+        return settings.maxHaAssets() <= 0
+                || machine.state().replicas(group).stream()
+                        .allMatch(node -> haAssets(node, status(node)) < settings.maxHaAssets());
+    }
+
+    /** Whether every node of a group can reserve so many bytes beyond the {@code max_bytes} of all its streams. */
+    boolean canReserve(String group, boolean memory, long bytes) {
+        for (String node : machine.state().replicas(group)) {
+            NodeStatus status = status(node);
+            if (status != null
+                    && bytes > (memory ? status.memoryCapacity() : status.capacity()) - reserved(node, memory)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private long reserved(String node, boolean memory) {
+        MetaState state = machine.state();
+        long bytes = 0;
+        for (StreamAssignment stream : state.inGroup(StreamGroups.solo(node))) {
+            if ((stream.config().storage() == StorageType.MEMORY) == memory) {
+                bytes += Math.max(0, stream.config().maxBytes());
+            }
+        }
+        for (GroupEntry group : state.groups().values()) {
+            if (!memory && group.target().contains(node)) {
+                for (StreamAssignment stream : state.inGroup(group.name())) {
+                    bytes += Math.max(0, stream.config().maxBytes());
+                }
+            }
+        }
+        return bytes;
     }
 
     /** Streams assigned to each node. */

@@ -36,7 +36,11 @@ final class Placement {
             long free,
             long capacity,
             int haAssets,
-            int streams) {}
+            int streams) {
+        Candidate withHaAssets(int assets) {
+            return new Candidate(name, cluster, tags, online, draining, zone, free, capacity, assets, streams);
+        }
+    }
 
     /**
      * What is wanted.
@@ -44,6 +48,7 @@ final class Placement {
      * @param uniqueTag prefix of the tag whose values must differ; empty when there is none
      * @param maxHaAssets most replicated streams and consumers of a node; 0 for no limit
      * @param preferred nodes to take before all others, where they will do
+     * @param offline how many of the nodes may be offline, where not enough are online
      */
     record Wanted(
             int replicas,
@@ -52,7 +57,25 @@ final class Placement {
             long maxBytes,
             String uniqueTag,
             int maxHaAssets,
-            List<String> preferred) {}
+            List<String> preferred,
+            int offline) {
+        /** Of nodes that are all online. */
+        Wanted(
+                int replicas,
+                String cluster,
+                List<String> tags,
+                long maxBytes,
+                String uniqueTag,
+                int maxHaAssets,
+                List<String> preferred) {
+            this(replicas, cluster, tags, maxBytes, uniqueTag, maxHaAssets, preferred, 0);
+        }
+
+        /** The same, content with a majority that is online. */
+        Wanted orMajority() {
+            return new Wanted(replicas, cluster, tags, maxBytes, uniqueTag, maxHaAssets, preferred, (replicas - 1) / 2);
+        }
+    }
 
     /** The nodes chosen, or why there are not enough. */
     record Choice(List<String> nodes, String problem) {
@@ -125,6 +148,7 @@ final class Placement {
         fit.sort(order(wanted));
         List<String> chosen = new ArrayList<>();
         Set<String> zones = new HashSet<>();
+        int offline = 0;
         for (Candidate node : fit) {
             if (chosen.size() == wanted.replicas()) {
                 break;
@@ -134,6 +158,10 @@ final class Placement {
             if (zoned && (node.zone().isEmpty() || !zones.add(node.zone()))) {
                 reasons.unique = true;
                 continue;
+            }
+            if (!node.online() && ++offline > wanted.offline()) {
+                reasons.offline = true;
+                break;
             }
             chosen.add(node.name());
         }
@@ -153,7 +181,7 @@ final class Placement {
     }
 
     private static boolean fits(Candidate node, Wanted wanted, Reasons reasons) {
-        if (!node.online()) {
+        if (!node.online() && wanted.offline() == 0) {
             reasons.offline = true;
             return false;
         }
@@ -205,7 +233,8 @@ final class Placement {
         Comparator<Candidate> rest = wanted.replicas() > 1
                 ? Comparator.comparingInt(Candidate::haAssets).thenComparing(free)
                 : free;
-        return preferred
+        return Comparator.comparing((Candidate n) -> !n.online())
+                .thenComparing(preferred)
                 .thenComparing(rest)
                 .thenComparingInt(Candidate::streams)
                 .thenComparing(Candidate::name);

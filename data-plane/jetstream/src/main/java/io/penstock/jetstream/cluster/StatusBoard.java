@@ -9,7 +9,6 @@ import io.penstock.jetstream.runtime.Engine;
 import io.penstock.jetstream.runtime.Host;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.JetStreamJson;
-import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -129,21 +128,17 @@ final class StatusBoard {
     NodeStatus own() {
         long used = 0;
         long usedMemory = 0;
-        int assets = 0;
         int streams = 0;
         for (Engine engine : host.engines()) {
             for (StreamMachine stream : engine.streams().all()) {
                 StreamConfig config = stream.config();
                 long bytes = Math.max(config.maxBytes(), stream.store().state().bytes());
-                if (config.storage() == StorageType.MEMORY && !engine.replicated()) {
+                if (stream.isVolatile()) {
                     usedMemory += bytes;
                 } else {
                     used += bytes;
                 }
                 streams++;
-                if (engine.replicated()) {
-                    assets += 1 + stream.consumers().size();
-                }
             }
         }
         long capacity = limit(host.options().maxStorage());
@@ -153,7 +148,8 @@ final class StatusBoard {
                 Math.max(0, capacity - used),
                 Math.max(0, limit(host.options().maxMemory()) - usedMemory),
                 capacity,
-                assets,
+                limit(host.options().maxMemory()),
+                HaAssets.carried(host),
                 streams,
                 accounts(),
                 usage.measure(),

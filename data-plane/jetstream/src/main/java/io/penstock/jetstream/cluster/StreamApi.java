@@ -459,7 +459,7 @@ final class StreamApi {
             }
             StreamGroups.Found found;
             try {
-                found = placing.find(now.config(), peer);
+                found = placing.elsewhere(now, now.config(), peer);
             } catch (JsException e) {
                 throw JsError.PEER_REMAP.raise();
             }

@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Finds the group of a stream, or makes up one. */
 final class StreamGroups {
@@ -45,26 +46,46 @@ final class StreamGroups {
     }
 
     /**
-     * Where a new stream goes.
+     * Where a new stream goes: to nodes that are online, or else to nodes of which a majority is.
      *
      * @throws JsException 10005 when no nodes will do, with the reasons
      */
     Found find(StreamConfig config) {
-        return find(config, "");
+        return find(config, candidates(config, ""), wanted(config).orMajority());
     }
 
     /**
+     * Where a stream goes that is sent away. All nodes there are online: no replica that works is given up for one that
+     * does not.
+     *
      * @param without node that is not to have a replica; empty for none
+     * @throws JsException 10005 when no nodes will do, with the reasons
      */
-    Found find(StreamConfig config, String without) {
-        boolean memory = config.storage() == StorageType.MEMORY && config.numReplicas() == 1;
-        List<Placement.Candidate> candidates = nodes.candidates(memory).stream()
+    Found elsewhere(StreamAssignment stream, StreamConfig config, String without) {
+        List<Placement.Candidate> candidates = candidates(config, stream.group()).stream()
                 .filter(c -> !c.name().equals(without))
                 .toList();
+        return find(config, candidates, wanted(config));
+    }
+
+    /** @param group where the stream is now, empty for a new one: to its nodes it is no further asset */
+    private List<Placement.Candidate> candidates(StreamConfig config, String group) {
+        GroupEntry present = machine.state().group(group);
+        return nodes.candidates(config.storage() == StorageType.MEMORY && config.numReplicas() == 1).stream()
+                .map(c -> present != null && present.target().contains(c.name()) ? c.withHaAssets(0) : c)
+                .toList();
+    }
+
+    private Placement.Wanted wanted(StreamConfig config) {
         String cluster = config.placement() == null ? "" : config.placement().cluster();
-        List<String> tags =
-                config.placement() == null ? List.of() : config.placement().tags();
-        Placement.Wanted wanted = nodes.wanted(config.numReplicas(), cluster, tags, config.maxBytes(), List.of());
+        return nodes.wanted(config.numReplicas(), cluster, tags(config), config.maxBytes(), List.of());
+    }
+
+    static List<String> tags(StreamConfig config) {
+        return config.placement() == null ? List.of() : config.placement().tags();
+    }
+
+    private Found find(StreamConfig config, List<Placement.Candidate> candidates, Placement.Wanted wanted) {
         Placement.Choice choice = Placement.choose(candidates, wanted);
         if (!choice.found()) {
             throw JsError.CLUSTER_NO_PEERS.raise(choice.problem());
@@ -73,15 +94,25 @@ final class StreamGroups {
             return new Found(solo(choice.nodes().getFirst()), null);
         }
         Set<String> eligible = Placement.eligible(candidates, wanted);
+        Set<String> offline = candidates.stream()
+                .filter(c -> !c.online())
+                .map(Placement.Candidate::name)
+                .collect(Collectors.toSet());
+        // The choice has as few nodes that are offline as can be.
+        long fewest = choice.nodes().stream().filter(offline::contains).count();
         GroupEntry best = machine.state().groups().values().stream()
-                .filter(g -> serves(g, config.numReplicas(), eligible))
+                .filter(g -> serves(g, config.numReplicas(), eligible)
+                        && g.target().stream().filter(offline::contains).count() <= fewest)
                 .min(Comparator.comparingInt((GroupEntry g) -> machine.state().streamsIn(g.name()))
                         .thenComparing(GroupEntry::name))
                 .orElse(null);
         if (best != null) {
             return new Found(best.name(), null);
         }
-        MetaRecord.GroupSet made = make(config.numReplicas(), choice.nodes(), "");
+        MetaRecord.GroupSet made = make(
+                config.numReplicas(),
+                choice.nodes(),
+                fewest == 0 ? "" : choice.nodes().getFirst());
         return new Found(made.name(), made);
     }
 
@@ -95,7 +126,8 @@ final class StreamGroups {
      * Where a stream goes under a new configuration. As in nats-server, one that is being scaled may be scaled again, and
      * a move goes with no other move or scaling.
      *
-     * @throws JsException 10123, 10124 or 10226 for what does not go together; 10005 when no nodes will do
+     * @throws JsException 10123, 10124 or 10226 for what does not go together; 10005 when no nodes will do; 10047 or
+     *     10028 when its nodes have no room for a higher {@code max_bytes}
      */
     Found target(StreamAssignment stream, StreamConfig config) {
         StreamConfig before = machine.state().desired(stream);
@@ -103,6 +135,7 @@ final class StreamGroups {
         boolean moves = !Objects.equals(config.placement(), before.placement());
         if (!stream.target().isEmpty()) {
             if (!scales && !moves) {
+                checkRoom(stream.target(), before, config);
                 return new Found(stream.target(), null);
             }
             if (before.numReplicas() == stream.config().numReplicas()) {
@@ -113,26 +146,35 @@ final class StreamGroups {
             }
         }
         if (mayStay(stream.group(), config)) {
+            checkRoom(stream.group(), before, config);
             return Found.STAYS;
         }
         if (scales && moves) {
             throw JsError.STREAM_MOVE_AND_SCALE.raise();
         }
-        Found found = find(config);
+        Found found =
+                find(config, candidates(config, stream.group()), wanted(config).orMajority());
         return found.group().equals(stream.group()) ? Found.STAYS : found;
+    }
+
+    /** More may be reserved than limits of today allow: what asks for no more is let through. */
+    private void checkRoom(String group, StreamConfig before, StreamConfig config) {
+        long added = config.maxBytes() - Math.max(0, before.maxBytes());
+        boolean memory = config.storage() == StorageType.MEMORY && soloNode(group) != null;
+        if (added > 0 && !nodes.canReserve(group, memory, added)) {
+            throw (memory ? JsError.MEMORY_RESOURCES_EXCEEDED : JsError.STORAGE_RESOURCES_EXCEEDED).raise();
+        }
     }
 
     /** Whether a stream may stay in its group under another configuration. */
     boolean mayStay(String group, StreamConfig config) {
         String cluster = config.placement() == null ? "" : config.placement().cluster();
-        List<String> tags =
-                config.placement() == null ? List.of() : config.placement().tags();
         List<Placement.Candidate> candidates = nodes.candidates(false).stream()
                 .map(c -> new Placement.Candidate(
                         c.name(), c.cluster(), c.tags(), true, false, c.zone(), c.free(), c.capacity(), 0, 0))
                 .toList();
         Set<String> eligible =
-                Placement.eligible(candidates, nodes.wanted(config.numReplicas(), cluster, tags, 0, List.of()));
+                Placement.eligible(candidates, nodes.wanted(config.numReplicas(), cluster, tags(config), 0, List.of()));
         String node = soloNode(group);
         if (node != null) {
             return config.numReplicas() == 1 && eligible.contains(node);
@@ -220,17 +262,7 @@ final class StreamGroups {
         int groups = (int) machine.state().groups().values().stream()
                 .filter(g -> g.target().contains(c.name()))
                 .count();
-        return new Placement.Candidate(
-                c.name(),
-                c.cluster(),
-                c.tags(),
-                c.online(),
-                c.draining(),
-                c.zone(),
-                c.free(),
-                c.capacity(),
-                groups,
-                c.streams());
+        return c.withHaAssets(groups);
     }
 
     /** Whoever has a replica keeps it, whatever it looks like now. */

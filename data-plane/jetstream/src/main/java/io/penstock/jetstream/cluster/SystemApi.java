@@ -272,7 +272,7 @@ final class SystemApi {
                     .placement(new Placement(asked.cluster(), asked.tags(), ""))
                     .build();
         }
-        StreamGroups.Found found = placing.find(config, from);
+        StreamGroups.Found found = placing.elsewhere(stream, config, from);
         if (found.group().equals(stream.group())) {
             throw JsError.CLUSTER_NO_PEERS.raise("the stream is there already");
         }

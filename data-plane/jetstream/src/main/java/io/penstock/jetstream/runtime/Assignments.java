@@ -46,6 +46,11 @@ public interface Assignments {
         return List.of();
     }
 
+    /** Whether every node of a group may carry one more consumer with replicas. */
+    default boolean takesHaAsset(String group) {
+        return true;
+    }
+
     /** Whether this node was removed from the cluster: what it knows of it is of the past. */
     default boolean expelled() {
         return false;

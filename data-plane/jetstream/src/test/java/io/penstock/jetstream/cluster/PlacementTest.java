@@ -68,6 +68,19 @@ class PlacementTest {
     }
 
     @Test
+    void takesNodesThatAreOfflineLastAndNeverAsAMajority() {
+        Candidate away = with(node("a", "az:a"), false, GIB, 0, 0);
+        Candidate busy = with(node("d", "az:a"), true, GIB / 2, 9, 9);
+        Candidate b = node("b", "az:b");
+        Candidate c = node("c", "az:c");
+        Wanted three = wanted(3).orMajority();
+        assertThat(Placement.choose(List.of(away, b, c), three).nodes()).containsExactly("b", "c", "a");
+        assertThat(Placement.choose(List.of(away, b, c, busy), three).nodes()).containsExactly("b", "c", "d");
+        assertThat(problem(List.of(away, with(b, false, GIB, 0, 0), c), three)).endsWith("peer offline");
+        assertThat(problem(List.of(away, b), wanted(2).orMajority())).endsWith("peer offline");
+    }
+
+    @Test
     void takesTheFreestNodeForOneReplicaAndTheOneWithFewestAssetsForMore() {
         List<Candidate> nodes = List.of(
                 with(node("a", "az:a"), true, GIB / 2, 0, 0),

@@ -1,0 +1,36 @@
+package io.penstock.jetstream.cluster;
+
+import io.penstock.jetstream.runtime.Engine;
+import io.penstock.jetstream.runtime.Host;
+import io.penstock.jetstream.state.ConsumerRules;
+import io.penstock.jetstream.state.ConsumerState;
+import io.penstock.jetstream.state.StreamMachine;
+
+/** Counts what {@code max_ha_assets} limits: streams and consumers with more than one replica. */
+final class HaAssets {
+    private HaAssets() {}
+
+    /** Those this node has now. */
+    static int carried(Host host) {
+        int assets = 0;
+        for (Engine engine : host.engines()) {
+            if (engine.replicated()) {
+                assets += engine.streams().all().size() + consumers(engine);
+            }
+        }
+        return assets;
+    }
+
+    /** The consumers among them in one group. */
+    static int consumers(Engine engine) {
+        int consumers = 0;
+        for (StreamMachine stream : engine.streams().all()) {
+            for (ConsumerState consumer : stream.consumers()) {
+                if (ConsumerRules.replicas(consumer.config(), stream.config()) > 1) {
+                    consumers++;
+                }
+            }
+        }
+        return consumers;
+    }
+}
