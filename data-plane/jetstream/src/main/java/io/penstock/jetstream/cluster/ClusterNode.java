@@ -412,6 +412,11 @@ public final class ClusterNode implements ClusterMember {
         return reports;
     }
 
+    /** What the log last said of streams that wait for a node, while this one leads the metadata. On the loop. */
+    public List<String> waiting() {
+        return duties.waiting();
+    }
+
     /** Asks for a report. Any thread. */
     public <T> CompletableFuture<T> ask(Function<ClusterReports, T> question) {
         return onLoop(() -> CompletableFuture.completedFuture(question.apply(reports)));

@@ -5,9 +5,7 @@ import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.Replica;
 import io.penstock.consensus.ReplicatedLog.Role;
-import io.penstock.jetstream.runtime.StreamAssignment;
 import io.penstock.protocol.jetstream.JetStreamJson;
-import io.penstock.protocol.jetstream.JsException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -37,6 +35,7 @@ final class Duties {
     private final StatusBoard board;
     private final Standing standing;
     private final StreamGroups placing;
+    private final Relocations relocations;
     private final GroupHosting groups;
     private final GroupLoop loop;
 
@@ -73,6 +72,7 @@ final class Duties {
         this.board = board;
         this.standing = standing;
         this.placing = placing;
+        this.relocations = new Relocations(machine, placing);
         this.groups = groups;
         this.loop = loop;
         answerPeers();
@@ -158,7 +158,7 @@ final class Duties {
             keepGroups();
         }
         if (!proposing) {
-            keepSoloStreams();
+            keepStreams();
         }
         balance();
     }
@@ -200,27 +200,16 @@ final class Duties {
         }
     }
 
-    /** Sends the streams that only a draining node has elsewhere, one after the other. */
-    private void keepSoloStreams() {
-        MetaState state = machine.state();
-        for (NodeEntry node : state.nodes().values()) {
-            if (node.state() != NodeEntry.State.DRAINING) {
-                continue;
-            }
-            StreamAssignment stream = state.inGroup(StreamGroups.solo(node.name())).stream()
-                    .filter(s -> s.target().isEmpty())
-                    .findFirst()
-                    .orElse(null);
-            if (stream != null) {
-                try {
-                    propose(StreamApi.moving(
-                            stream, stream.config(), placing.elsewhere(stream, stream.config(), node.name())));
-                } catch (JsException e) {
-                    LOG.debug("stream {} stays on {}: {}", stream.stream(), node.name(), e.getMessage());
-                }
-                return;
-            }
+    private void keepStreams() {
+        List<MetaRecord> move = relocations.next();
+        if (!move.isEmpty()) {
+            propose(move);
         }
+    }
+
+    /** What the log last said of streams that wait for a node. */
+    List<String> waiting() {
+        return relocations.waiting();
     }
 
     /** A stream has arrived in the group it was on its way to. */

@@ -235,11 +235,11 @@ final class StreamGroups {
         List<String> staying =
                 group.target().stream().filter(n -> !n.equals(leaving)).toList();
         Set<String> tags = new TreeSet<>();
-        machine.state().inGroup(group.name()).forEach(a -> {
-            if (a.config().placement() != null) {
-                tags.addAll(a.config().placement().tags());
-            }
-        });
+        for (StreamAssignment stream : machine.state().inGroup(group.name())) {
+            // One on its way here asks for what it is to have.
+            boolean comes = stream.target().equals(group.name());
+            tags.addAll(tags(comes ? machine.state().desired(stream) : stream.config()));
+        }
         List<Placement.Candidate> candidates = nodes.candidates(false).stream()
                 .filter(c -> !c.name().equals(leaving))
                 .map(c -> staying.contains(c.name()) ? always(c) : c)
