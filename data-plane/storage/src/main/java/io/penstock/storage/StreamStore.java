@@ -40,6 +40,11 @@ public interface StreamStore extends AutoCloseable {
 
     StreamState state();
 
+    /** The bytes of {@link #state}, which may have to read a file for the time of the first message; this does not. */
+    default long bytes() {
+        return state().bytes();
+    }
+
     /** The message at {@code sequence}, or null when it is not held. */
     StoredMessage load(long sequence);
 

@@ -61,10 +61,10 @@ public final class StoredBytes {
         for (Entry entry : changed) {
             entry.changed = false;
             StreamMachine stream = entry.stream;
-            // A failed store is not asked. A restore asks for all its room again and again: it would stand in its own
+            // A restore asks for all its room again and again: it would stand in its own
             // way.
-            if (stream.failure() == null && !stream.isHidden()) {
-                count(entry, stream.store().state().bytes());
+            if (!stream.isHidden()) {
+                count(entry, stream.store().bytes());
             }
         }
         changed.clear();

@@ -118,6 +118,11 @@ abstract class BlockStore implements StreamStore {
         return new StreamState(messages, bytes, first, firstTimestamp(), last, lastTimestamp, subjects.size(), missing);
     }
 
+    @Override
+    public long bytes() {
+        return bytes;
+    }
+
     private long firstTimestamp() {
         if (messages == 0) {
             return 0;
