@@ -34,7 +34,7 @@ test('the margin of a stream goes down with each node that is lost and comes bac
     await expect(page.getByRole('row', { name: /ALONE/ })).toContainText('offline');
     await expect(row).toHaveCount(1);
 
-    node('kill', second);
+    node('isolate', second);
     await expect(row).toContainText('lost', { timeout: 120_000 });
     await owner.goto('/cluster');
     await expect(page.getByText(/streams cannot be written/)).toBeVisible();
@@ -53,4 +53,22 @@ test('the margin of a stream goes down with each node that is lost and comes bac
   await expect(page.getByText(/No replica to spare for/)).toBeHidden();
   await expect(page.getByText(/cannot be written/)).toBeHidden();
   await owner.nats('stream', 'rm', 'ALONE', '--force');
+});
+
+test('a client that names no number of replicas gets three in a production project', async ({ owner }) => {
+  const { project_id: project } = await owner.call<{ project_id: string }>('GET', `/accounts/${owner.account}`);
+  const client = await owner.connect();
+  const replicasOfNew = async () => {
+    const made = await client.request('$JS.API.STREAM.CREATE.PLAIN', JSON.stringify({ name: 'PLAIN' }), { timeout: 30_000 });
+    await client.request('$JS.API.STREAM.DELETE.PLAIN', '', { timeout: 30_000 });
+    return made.json<{ config?: { num_replicas: number } }>().config?.num_replicas;
+  };
+  try {
+    await owner.call('PATCH', `/projects/${project}`, { environment: 'production' });
+    await expect.poll(replicasOfNew, { timeout: 60_000 }).toBe(3);
+  } finally {
+    await owner.call('PATCH', `/projects/${project}`, { environment: 'development' });
+  }
+  await expect.poll(replicasOfNew, { timeout: 60_000 }).toBe(1);
+  await client.close();
 });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, type Page, test } from '@playwright/test';
 import { client, type Language, nats, store } from '../support/nats.ts';
 import { person, signUp } from '../support/person.ts';
-import { status, up } from '../support/stack.ts';
+import { node, status, up } from '../support/stack.ts';
 
 test.describe.configure({ mode: 'serial' });
 
@@ -14,6 +14,19 @@ const bob = person('bob');
 let page: Page;
 let account: string;
 let creds: string;
+/** Where clients connect while node-a is dead. */
+let survivor: string;
+
+interface Info {
+  state: { messages: number; last_seq: number };
+  cluster: { leader: string; replicas: { name: string; current: boolean }[] };
+}
+
+async function orders(url: string): Promise<Info> {
+  const info = await nats(url, creds, 'stream', 'info', 'ORDERS', '--json');
+  expect(info.code, info.output).toBe(0);
+  return JSON.parse(info.output) as Info;
+}
 
 /** Presses "Create credential" and stores the file. */
 async function downloadCredential(on: Page, accountId: string, name: string): Promise<string> {
@@ -38,6 +51,8 @@ test.beforeAll(async ({ browser }) => {
 
 test.afterAll(async () => {
   await page.close();
+  // Whatever failed, the files after this one find all nodes.
+  up();
 });
 
 test('1. everything is up and says so', async () => {
@@ -98,12 +113,13 @@ test('5. creates a stream in the console, sees it in the CLI', async () => {
   const subjects = page.getByLabel('Subjects');
   await subjects.fill('orders.>');
   await subjects.press('Enter');
+  await page.getByRole('radio', { name: '3, one a zone' }).click();
   await page.getByRole('button', { name: 'Create stream' }).click();
   await expect(page.getByRole('heading', { name: /ORDERS/ })).toBeVisible();
   const info = await nats(status().client, creds, 'stream', 'info', 'ORDERS', '--json');
   expect(info.code, info.output).toBe(0);
   const { config } = JSON.parse(info.output) as { config: { subjects: string[]; description: string; storage: string } };
-  expect(config).toMatchObject({ subjects: ['orders.>'], description: 'Orders of the shop', storage: 'file' });
+  expect(config).toMatchObject({ subjects: ['orders.>'], description: 'Orders of the shop', storage: 'file', num_replicas: 3 });
 });
 
 test('5. creates a stream in the CLI, sees it in the console', async () => {
@@ -114,8 +130,12 @@ test('5. creates a stream in the CLI, sees it in the console', async () => {
   await expect(page.getByRole('link', { name: 'ORDERS' })).toBeVisible();
 });
 
-test('5. three orders survive SIGKILL of the node; what was not acknowledged comes again', async () => {
-  const { client: url } = status();
+test('5. three orders survive SIGKILL of their leader; what was not acknowledged comes again', async () => {
+  const { client: url, monitor } = status();
+  if ((await orders(url)).cluster.leader !== 'node-a') {
+    const moved = await nats(url, creds, 'stream', 'cluster', 'step-down', 'ORDERS', '--preferred', 'node-a');
+    expect(moved.code, moved.output).toBe(0);
+  }
   for (const order of ['first', 'second', 'third']) {
     await store(url, creds, `orders.eu.${order}`, `order ${order}`);
   }
@@ -129,18 +149,18 @@ test('5. three orders survive SIGKILL of the node; what was not acknowledged com
   await page.goto(`${status().console}/accounts/${account}/streams/ORDERS`);
   await expect(page.getByText('orders.eu.third').first()).toBeVisible();
 
-  const node = status().services.find((service) => service.name === 'node-a');
-  process.kill(node?.pid as number, 'SIGKILL');
+  // Its own address comes first.
+  const { connect_urls: addresses } = (await (await fetch(`${monitor}/varz`)).json()) as { connect_urls: string[] };
+  survivor = `nats://${addresses.at(-1)}`;
+  node('kill', 'node-a');
   await expect.poll(() => status().services.find((service) => service.name === 'node-a')?.state).toBe('dead');
-  up();
 
-  const info = await nats(url, creds, 'stream', 'info', 'ORDERS', '--json');
-  expect((JSON.parse(info.output) as { state: { messages: number; last_seq: number } }).state).toMatchObject({ messages: 3, last_seq: 3 });
+  await expect(async () => expect((await orders(survivor)).state).toMatchObject({ messages: 3, last_seq: 3 })).toPass({ timeout: 90_000 });
   const seen = new Set<string>();
   await expect
     .poll(
       async () => {
-        const next = await nats(url, creds, 'consumer', 'next', 'ORDERS', 'worker', '--ack', '--raw');
+        const next = await nats(survivor, creds, 'consumer', 'next', 'ORDERS', 'worker', '--ack', '--raw');
         const order = /order (\w+)/.exec(next.output)?.[1];
         if (order) seen.add(order);
         return [...seen].sort().join(' ');
@@ -148,26 +168,40 @@ test('5. three orders survive SIGKILL of the node; what was not acknowledged com
       { timeout: 90_000 },
     )
     .toBe('second third');
+
+  await store(survivor, creds, 'orders.eu.fourth', 'order fourth');
+  await page.reload();
+  await expect(page.getByText('orders.eu.fourth').first()).toBeVisible();
+  await expect(page.getByRole('list', { name: 'Replicas' }).getByRole('listitem').filter({ hasText: 'node-a' })).toContainText('Gone');
 });
 
-test('6. a second tenant, signed up by link, sees none of it', async ({ browser }) => {
+test('6. a second tenant, signed up by link while a node is dead, sees none of it', async ({ browser }) => {
   const other = await browser.newContext();
   const theirs = await other.newPage();
   const theirAccount = await signUp(theirs, bob, 'link');
   expect(theirAccount).not.toBe(account);
   const theirCreds = await downloadCredential(theirs, theirAccount, 'their-app');
-  const { client: url } = status();
+  const url = survivor;
 
   expect((await nats(url, theirCreds, 'stream', 'ls', '--names')).output).not.toContain('ORDERS');
-  const added = await nats(url, theirCreds, 'stream', 'add', 'ORDERS', '--subjects', 'orders.>', '--defaults');
+  const added = await nats(url, theirCreds, 'stream', 'add', 'ORDERS', '--subjects', 'orders.>', '--replicas', '3', '--defaults');
   expect(added.code, added.output).toBe(0);
   await store(url, theirCreds, 'orders.eu.theirs', 'their order');
 
-  const mine = await nats(url, creds, 'stream', 'info', 'ORDERS', '--json');
-  expect((JSON.parse(mine.output) as { state: { messages: number } }).state.messages).toBe(3);
+  expect((await orders(url)).state.messages).toBe(4);
   await theirs.goto(`${status().console}/accounts/${account}/streams`);
   await expect(theirs.getByRole('link', { name: 'EVENTS' })).toHaveCount(0);
   const stolen = await theirs.request.get(`${status().api}/accounts/${account}/streams`);
   expect(stolen.status()).toBe(404);
   await other.close();
+});
+
+test('7. the node comes back and catches up', async () => {
+  up();
+  await expect(async () => {
+    const { cluster } = await orders(status().client);
+    expect(cluster.replicas.map((replica) => replica.current)).toEqual([true, true]);
+  }).toPass({ timeout: 90_000 });
+  await page.goto(`${status().console}/accounts/${account}/streams/ORDERS`);
+  await expect(page.getByText('One to spare')).toBeVisible();
 });
