@@ -212,6 +212,7 @@ export class TestingApi {
         created_at: at,
         updated_at: at,
         account_count: 1,
+        default_replicas: name === 'production' ? 3 : 1,
         etag: '"v1"',
       })),
     );

@@ -30,6 +30,7 @@ var Project = &engine.Kind{
 		oneOf("environment", "What the project is for. In a production project accounts, streams and buckets are protected from deletion unless said otherwise", "development", "production"),
 		protection("the project"),
 		{Name: "account_count", Type: kind.Int, Mode: kind.Computed, Volatile: true, Doc: "Accounts in it"},
+		{Name: "default_replicas", Type: kind.Int, Mode: kind.Computed, Volatile: true, Doc: "Replicas of a new stream or bucket in it that names no number: 3 in production where there are three zones, otherwise 1"},
 		timeouts(),
 	}, stamps()...),
 }

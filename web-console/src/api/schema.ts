@@ -1941,6 +1941,8 @@ export interface components {
             updated_at: string;
             /** Format: int64 */
             account_count: number;
+            /** @description Replicas of a new stream or bucket in its accounts when the creator names no number, over this API or from a client: 3 in a production project where the service has three zones, otherwise 1. */
+            default_replicas: number;
             etag: components["schemas"]["ETag"];
         };
         /**

@@ -1,9 +1,10 @@
-import type { KvBucket, KvBucketCreate, ObjectBucket, ObjectBucketCreate } from '../api/types';
+import type { KvBucket, KvBucketCreate, ObjectBucket, ObjectBucketCreate, Project } from '../api/types';
 import { amount, amountProblem } from './amount';
 import { shell } from './code-tabs';
 import { durationWords, type FormUnit, formToMs, msToForm, parseDuration, toDuration } from './duration';
 import { bytes } from './format';
 import { pairsFrom, pairsProblem, pairsText } from './pairs';
+import { type Replicas, replicasOf } from './replicas';
 import { bytesToSize, type SizeUnit, sizeToBytes } from './size';
 
 export type BucketKind = 'kv' | 'object';
@@ -24,7 +25,7 @@ export interface BucketForm {
   markerTtl: string;
   markerTtlUnit: FormUnit;
   storage: 'file' | 'memory';
-  replicas: '1' | '3' | '5';
+  replicas: Replicas;
   compress: boolean;
   placementCluster: string;
   placementTags: string[];
@@ -32,7 +33,7 @@ export interface BucketForm {
   protect: boolean;
 }
 
-export function emptyBucket(kind: BucketKind, protect: boolean): BucketForm {
+export function emptyBucket(kind: BucketKind, project: Project): BucketForm {
   return {
     kind,
     name: '',
@@ -48,12 +49,12 @@ export function emptyBucket(kind: BucketKind, protect: boolean): BucketForm {
     markerTtl: '',
     markerTtlUnit: 'minutes',
     storage: 'file',
-    replicas: '1',
+    replicas: replicasOf(project.default_replicas),
     compress: false,
     placementCluster: '',
     placementTags: [],
     mirror: '',
-    protect,
+    protect: project.environment === 'production',
   };
 }
 
@@ -139,7 +140,7 @@ export function fromBucket(kind: BucketKind, bucket: KvBucket | ObjectBucket): B
     markerTtl: marker.value,
     markerTtlUnit: marker.unit,
     storage: bucket.storage,
-    replicas: bucket.num_replicas >= 5 ? '5' : bucket.num_replicas >= 3 ? '3' : '1',
+    replicas: replicasOf(bucket.num_replicas),
     compress: bucket.compression,
     placementCluster: bucket.placement?.cluster ?? '',
     placementTags: [...(bucket.placement?.tags ?? [])],

@@ -3,6 +3,7 @@ import { type FormUnit, formToMs } from './duration';
 import { pairsProblem } from './pairs';
 import type { SizeUnit } from './size';
 import { nameProblem, subjectProblem } from './subject';
+import type { Replicas } from './replicas';
 
 /** One stream that is mirrored or sourced from, as typed. */
 export interface SourceForm {
@@ -46,7 +47,7 @@ export interface StreamForm {
   markerTtl: string;
   markerTtlUnit: FormUnit;
   storage: 'file' | 'memory';
-  replicas: '1' | '3' | '5';
+  replicas: Replicas;
   placementCluster: string;
   placementTags: string[];
   persist: 'default' | 'async';

@@ -56,7 +56,7 @@ describe('the configuration of the form', () => {
     expect(config.mirror).toEqual({ name: 'ORDERS' });
   });
   it('leaves defaults out of the code people read', () => {
-    expect(Object.keys(briefConfig(form({ allowDirect: false })))).toEqual(['name', 'subjects', 'retention', 'storage', 'discard']);
+    expect(Object.keys(briefConfig(form({ allowDirect: false })))).toEqual(['name', 'subjects', 'retention', 'storage', 'num_replicas', 'discard']);
   });
 });
 

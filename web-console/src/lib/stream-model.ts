@@ -4,6 +4,7 @@ import { type Change, changesOf, toPatch as patchOf } from './changes';
 import { durationWords, type FormUnit, formToMs, msToForm, parseDuration, toDuration } from './duration';
 import { bytes, count } from './format';
 import { pairsFrom, pairsText } from './pairs';
+import { replicasOf } from './replicas';
 import { bytesToSize, type SizeUnit, sizeToBytes } from './size';
 import { EMPTY_STREAM, type SourceForm, type StreamForm } from './stream-form';
 
@@ -119,7 +120,7 @@ export function briefConfig(form: StreamForm): StreamCreate {
   const plain = toConfig({ ...EMPTY_STREAM, allowDirect: false });
   const brief: Record<string, unknown> = {};
   for (const [field, value] of Object.entries(whole)) {
-    const always = ['name', 'subjects', 'retention', 'storage', 'discard'].includes(field);
+    const always = ['name', 'subjects', 'retention', 'storage', 'num_replicas', 'discard'].includes(field);
     if (always || JSON.stringify(value) !== JSON.stringify(plain[field as keyof StreamCreate])) brief[field] = value;
   }
   return brief as StreamCreate;
@@ -182,7 +183,7 @@ export function fromStream(stream: Stream): StreamForm {
     allowMsgTtl: stream.allow_msg_ttl ?? false,
     markerTtl: marker.value,
     markerTtlUnit: marker.unit,
-    replicas: stream.num_replicas >= 5 ? '5' : stream.num_replicas >= 3 ? '3' : '1',
+    replicas: replicasOf(stream.num_replicas),
     placementCluster: stream.placement?.cluster ?? '',
     placementTags: [...(stream.placement?.tags ?? [])],
     persist: stream.persist_mode === 'async' ? 'async' : 'default',

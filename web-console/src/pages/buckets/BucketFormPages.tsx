@@ -12,14 +12,14 @@ export function KvCreatePage() {
   const { account } = useParams({ from: '/accounts/$account/kv/~new' });
   const { project } = useHere();
   const buckets = useKvBuckets(account);
-  return <BucketEditor account={account} kind="kv" first={emptyBucket('kv', project.environment === 'production')} start={null} taken={(buckets.data ?? []).map((bucket) => bucket.name)} />;
+  return <BucketEditor account={account} kind="kv" first={emptyBucket('kv', project)} start={null} taken={(buckets.data ?? []).map((bucket) => bucket.name)} />;
 }
 
 export function ObjectCreatePage() {
   const { account } = useParams({ from: '/accounts/$account/objects/~new' });
   const { project } = useHere();
   const buckets = useObjectBuckets(account);
-  return <BucketEditor account={account} kind="object" first={emptyBucket('object', project.environment === 'production')} start={null} taken={(buckets.data ?? []).map((bucket) => bucket.name)} />;
+  return <BucketEditor account={account} kind="object" first={emptyBucket('object', project)} start={null} taken={(buckets.data ?? []).map((bucket) => bucket.name)} />;
 }
 
 export function KvEditPage() {

@@ -3,6 +3,7 @@ import { inputProps } from '../../lib/form-input';
 import { Choice, Field } from '../../ui/Field';
 import { LinesField, Locked, More } from '../../ui/FormFields';
 import { SubjectInput } from './SubjectInput';
+import type { Replicas } from '../../lib/replicas';
 
 interface NameProps<Values extends { name: string } & Record<string, unknown>> {
   form: UseFormReturnType<Values>;
@@ -65,8 +66,6 @@ export function MediumField({ value, onChange, fixed }: { value: Medium; onChang
     />
   );
 }
-
-type Replicas = '1' | '3' | '5';
 
 export function ReplicasField({ value, onChange, help }: { value: Replicas; onChange: (value: Replicas) => void; help: string }) {
   return (

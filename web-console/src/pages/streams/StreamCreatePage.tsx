@@ -10,6 +10,7 @@ import { streamCreateTabs } from '../../lib/code-tabs';
 import { EMPTY_SOURCE } from '../../lib/stream-form';
 import { briefConfig, EMPTY_STREAM, fromStream, type StreamForm, streamErrors, toConfig } from '../../lib/stream-model';
 import { useHere } from '../../frame/here';
+import { replicasOf } from '../../lib/replicas';
 import { useDebounced } from '../../lib/use-debounced';
 import { Button, ButtonLink } from '../../ui/Button';
 import { ErrorLine, ErrorPanel } from '../../ui/ErrorPanel';
@@ -80,7 +81,8 @@ function useDryRun(account: string, config: StreamCreate, complete: boolean) {
 export function StreamCreatePage() {
   const { account } = useParams({ from: '/accounts/$account/streams/~new' });
   const { from } = useSearch({ from: '/accounts/$account/streams/~new' });
-  return from ? <CopyOf account={account} from={from} /> : <Creator account={account} start={EMPTY_STREAM} />;
+  const { project } = useHere();
+  return from ? <CopyOf account={account} from={from} /> : <Creator account={account} start={{ ...EMPTY_STREAM, replicas: replicasOf(project.default_replicas) }} />;
 }
 
 function CopyOf({ account, from }: { account: string; from: string }) {

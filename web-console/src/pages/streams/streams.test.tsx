@@ -14,7 +14,12 @@ it('creates the stream that the form shows, with one idempotency key', async () 
   await user.click(screen.getByRole('radio', { name: 'Refuse new ones' }));
   await user.click(screen.getByRole('button', { name: 'Create stream' }));
   await expect.poll(() => router.state.location.pathname).toBe(`${A}/streams/ORDERS`);
-  expect(state.streams.get('ORDERS')?.stream).toMatchObject({ subjects: ['orders.>'], max_age: '168h', discard: 'new', storage: 'file' });
+  expect(state.streams.get('ORDERS')?.stream).toMatchObject({ subjects: ['orders.>'], max_age: '168h', discard: 'new', storage: 'file', num_replicas: 1 });
+});
+
+it('offers three replicas first in a production project', async () => {
+  renderApp(`${A}/streams/~new`, freightState());
+  expect(await screen.findByRole('radio', { name: '3, one a zone', checked: true })).toBeTruthy();
 });
 
 it('names the stream whose subjects overlap and mends it on a press', async () => {

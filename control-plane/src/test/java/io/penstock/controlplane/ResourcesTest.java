@@ -3,6 +3,7 @@ package io.penstock.controlplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.accountservice.AccountService.AccountSpec;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.Await;
@@ -132,6 +133,35 @@ class ResourcesTest extends ApiTest {
         assertThat(tenant.api().get(path).text("state")).isEqualTo("active");
         assertThat(tenant.api().post(path + "/actions/restore", Map.of()).code())
                 .isEqualTo("state_conflict");
+    }
+
+    @Test
+    void accountsOfAProductionProjectTellTheBrokerToReplicate() {
+        Tenant tenant = Tenant.signedUp(base, "replicas");
+        String project = "/v1/projects/"
+                + tenant.api()
+                        .post(
+                                "/v1/orgs/" + tenant.org() + "/projects",
+                                Map.of("name", "p", "environment", "production"))
+                        .text("id");
+        String account =
+                tenant.api().post(project + "/accounts", Map.of("name", "a")).text("id");
+        assertThat(tenant.api().get(project).text("default_replicas")).isEqualTo("3");
+        awaitTags(account, List.of("penstock:default-replicas:3"));
+
+        assertThat(tenant.api()
+                        .patch(project, Map.of("environment", "development"))
+                        .status())
+                .isEqualTo(200);
+
+        awaitTags(account, List.of());
+    }
+
+    private void awaitTags(String account, List<String> tags) {
+        Await.until(Duration.ofSeconds(60), () -> {
+            AccountSpec sent = accountService.account(account);
+            return sent != null && sent.tags().equals(tags) ? sent : null;
+        });
     }
 
     @Test

@@ -10,6 +10,8 @@ import io.penstock.controlplane.accountservice.AccountService.GroupStatus;
 import io.penstock.controlplane.accountservice.AccountService.Reason;
 import io.penstock.controlplane.credential.GroupEntity;
 import io.penstock.controlplane.credential.GroupRepository;
+import io.penstock.controlplane.project.DefaultReplicas;
+import io.penstock.controlplane.project.ProjectRepository;
 import io.penstock.controlplane.sharing.SharingClaims;
 import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.web.Ids;
@@ -44,6 +46,12 @@ public class Reconciler {
 
     @Inject
     GroupRepository groups;
+
+    @Inject
+    ProjectRepository projects;
+
+    @Inject
+    DefaultReplicas replicas;
 
     @Inject
     Accounts factory;
@@ -150,6 +158,7 @@ public class Reconciler {
                 sharing.exports(account.id),
                 sharing.imports(account.id),
                 mappings,
+                replicas.tags(projects.findById(account.projectId)),
                 "active".equals(account.state) ? "active" : "suspended");
     }
 

@@ -21,6 +21,7 @@ public interface AccountService {
             JsonNode exports,
             JsonNode imports,
             JsonNode mappings,
+            List<String> tags,
             String state) {}
 
     /** Where an account or a group stands. `syncState` is syncing, synced or failed. */

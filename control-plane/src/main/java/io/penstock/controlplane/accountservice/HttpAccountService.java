@@ -52,6 +52,7 @@ public class HttpAccountService implements AccountService {
         body.set("exports", spec.exports());
         body.set("imports", spec.imports());
         body.set("mappings", spec.mappings());
+        body.set("tags", json.valueToTree(spec.tags()));
         body.put("state", spec.state());
         return status(http.call(why, "PUT", "/accounts/" + accountId, body));
     }

@@ -2,6 +2,7 @@ package io.penstock.controlplane.project;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.account.AccountRepository;
+import io.penstock.controlplane.account.SyncQueue;
 import io.penstock.controlplane.audit.Audit;
 import io.penstock.controlplane.operation.Commands;
 import io.penstock.controlplane.operation.DryRuns;
@@ -68,6 +69,12 @@ public class ProjectResource {
     AccountRepository accounts;
 
     @Inject
+    DefaultReplicas replicas;
+
+    @Inject
+    SyncQueue queue;
+
+    @Inject
     Locator locator;
 
     @Inject
@@ -105,6 +112,7 @@ public class ProjectResource {
             Instant createdAt,
             Instant updatedAt,
             long accountCount,
+            int defaultReplicas,
             String etag)
             implements Shown {}
 
@@ -213,6 +221,11 @@ public class ProjectResource {
         }
         row.updatedAt = clock.instant();
         projects.flush();
+        if (!row.environment.equals(before.environment())) {
+            // Their claims say how many replicas a stream gets.
+            accounts.list("projectId = ?1 and deletedAt is null order by id", id)
+                    .forEach(account -> queue.touch(scope.orgId(), account.id));
+        }
         audit.success(scope, "project.updated", "/v1/projects/" + id, Map.of("changes", changes));
         return Outcome.changed(before, view(row));
     }
@@ -258,7 +271,7 @@ public class ProjectResource {
         return view(row, accounts.inProject(row.id, false));
     }
 
-    private static Project view(ProjectEntity row, long accountCount) {
+    private Project view(ProjectEntity row, long accountCount) {
         return new Project(
                 row.id,
                 row.orgId,
@@ -269,6 +282,7 @@ public class ProjectResource {
                 row.createdAt,
                 row.updatedAt,
                 accountCount,
+                replicas.of(row),
                 Etags.ofVersion(row.version));
     }
 }

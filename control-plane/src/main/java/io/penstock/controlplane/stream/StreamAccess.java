@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.account.AccountAccess;
 import io.penstock.controlplane.broker.JetStream;
 import io.penstock.controlplane.broker.Views;
+import io.penstock.controlplane.project.DefaultReplicas;
+import io.penstock.controlplane.project.ProjectEntity;
 import io.penstock.controlplane.project.ProjectRepository;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.web.ErrorCode;
@@ -19,14 +21,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /** The way to a stream: rights first, then whether it is deleted, then what the broker says of it. */
 @ApplicationScoped
 public class StreamAccess {
-    /** Replicas of a new stream of a production project; one a zone where there are three zones. */
-    @ConfigProperty(name = "penstock.streams.production-replicas", defaultValue = "1")
-    int productionReplicas;
+    @Inject
+    DefaultReplicas replicas;
 
     @Inject
     AccountAccess access;
@@ -110,8 +110,8 @@ public class StreamAccess {
 
     public Ground ground(String account, String name, Permission permission) {
         return access.require(account, permission, (scope, row) -> {
-            boolean production = projects.findById(row.projectId).isProduction();
-            return new Ground(records.find(account, name), production, production ? productionReplicas : 1);
+            ProjectEntity project = projects.findById(row.projectId);
+            return new Ground(records.find(account, name), project.isProduction(), replicas.of(project));
         });
     }
 

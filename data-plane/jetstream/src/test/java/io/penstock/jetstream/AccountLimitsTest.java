@@ -63,6 +63,26 @@ class AccountLimitsTest {
         assertThat(fill("R2.a")).isEqualTo(stored);
     }
 
+    @Test
+    void whoNamesNoNumberOfReplicasGetsTheAccountsAndChangesNoStreamThatIsThere() {
+        assertThat(replicas("STREAM.CREATE.OLD", "{\"name\":\"OLD\"}")).isEqualTo(1);
+
+        cluster.limit(new JetStreamLimits(-1, -1, -1, -1, -1, -1, -1, false, Map.of(), 3));
+
+        assertThat(replicas("STREAM.CREATE.NEW", "{\"name\":\"NEW\"}")).isEqualTo(3);
+        assertThat(replicas("STREAM.UPDATE.NEW", "{\"name\":\"NEW\",\"max_msgs\":5}"))
+                .isEqualTo(3);
+        assertThat(replicas("STREAM.CREATE.OLD", "{\"name\":\"OLD\"}")).isEqualTo(1);
+        assertThat(replicas("STREAM.CREATE.ONE", "{\"name\":\"ONE\",\"num_replicas\":1}"))
+                .isEqualTo(1);
+    }
+
+    private int replicas(String request, String body) {
+        JsonNode answer = cluster.api(request, body);
+        assertThat(error(answer)).as(String.valueOf(answer)).isZero();
+        return answer.at("/config/num_replicas").asInt();
+    }
+
     private static JetStreamLimits counts(int streams, int consumers) {
         return new JetStreamLimits(-1, 3_000, streams, consumers, -1, -1, -1, false, Map.of());
     }

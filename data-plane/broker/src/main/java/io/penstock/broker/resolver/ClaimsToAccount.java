@@ -27,9 +27,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Reads what account claims say into the broker's own terms. Pure. */
 final class ClaimsToAccount {
+    private static final Pattern DEFAULT_REPLICAS = Pattern.compile("penstock:default-replicas:([1-5])");
+
     private ClaimsToAccount() {}
 
     static AccountLimits limits(AccountClaims claims) {
@@ -44,11 +48,23 @@ final class ClaimsToAccount {
             return null;
         }
         Map<String, JetStreamLimits> tiers = new LinkedHashMap<>();
-        limits.tiers().forEach((name, tier) -> tiers.put(name, jetStream(tier, Map.of())));
-        return jetStream(limits.jetStream(), tiers);
+        limits.tiers().forEach((name, tier) -> tiers.put(name, jetStream(tier, Map.of(), 1)));
+        return jetStream(limits.jetStream(), tiers, defaultReplicas(claims));
     }
 
-    private static JetStreamLimits jetStream(JetStreamClaimLimits limits, Map<String, JetStreamLimits> tiers) {
+    /** Claims have no field for it, and other servers and tools pass a tag on untouched. */
+    private static int defaultReplicas(AccountClaims claims) {
+        for (String tag : claims.tags()) {
+            Matcher named = DEFAULT_REPLICAS.matcher(tag);
+            if (named.matches()) {
+                return Integer.parseInt(named.group(1));
+            }
+        }
+        return 1;
+    }
+
+    private static JetStreamLimits jetStream(
+            JetStreamClaimLimits limits, Map<String, JetStreamLimits> tiers, int defaultReplicas) {
         return new JetStreamLimits(
                 limits.memoryStorage(),
                 limits.diskStorage(),
@@ -58,7 +74,8 @@ final class ClaimsToAccount {
                 unlimitedIfNone(limits.memoryMaxStreamBytes()),
                 unlimitedIfNone(limits.diskMaxStreamBytes()),
                 limits.maxBytesRequired(),
-                tiers);
+                tiers,
+                defaultReplicas);
     }
 
     // For counts and sizes of single streams a 0, which is what an absent field reads as, sets no limit.

@@ -304,6 +304,24 @@ final class StreamApi {
                 host.options(), Usages.limits(account, Math.max(1, config.numReplicas())), pedantic);
     }
 
+    /**
+     * Gives who names no number of replicas the account's. A stream that is there keeps its own: programs declare their
+     * streams at each start, and must neither fail nor scale them because the account's number has changed.
+     */
+    private StreamConfig withReplicas(AccountRuntime account, String name, StreamConfig asked) {
+        int usual = account.limits() == null ? 1 : account.limits().defaultReplicas();
+        if (asked.numReplicas() != 0 || usual == 1) {
+            return asked;
+        }
+        StreamAssignment existing = machine.state().stream(account.name(), name);
+        return asked.toBuilder()
+                .numReplicas(
+                        existing == null
+                                ? usual
+                                : machine.state().desired(existing).numReplicas())
+                .build();
+    }
+
     private static StreamAssignment.Request request(ApiCall call, boolean create) {
         return new StreamAssignment.Request(create, call.subject(), call.reply(), call.body(), call.origin());
     }
@@ -315,7 +333,8 @@ final class StreamApi {
         if (asked.config().sealed()) {
             throw JsError.STREAM_INVALID_CONFIG.raise("stream configuration for create can not be sealed");
         }
-        StreamConfig config = rules(account, asked.config(), asked.pedantic()).check(asked.config());
+        StreamConfig wanted = withReplicas(account, name, asked.config());
+        StreamConfig config = rules(account, wanted, asked.pedantic()).check(wanted);
         change(call, "stream_create_response", () -> {
             StreamAssignment existing = machine.state().stream(account.name(), name);
             List<MetaRecord> records = new ArrayList<>();
@@ -385,8 +404,8 @@ final class StreamApi {
         change(call, UPDATE_TYPE, () -> {
             StreamAssignment existing = existing(account.name(), name);
             StreamConfig before = machine.state().desired(existing);
-            StreamConfig config =
-                    rules(account, asked.config(), asked.pedantic()).checkUpdate(before, asked.config());
+            StreamConfig wanted = withReplicas(account, name, asked.config());
+            StreamConfig config = rules(account, wanted, asked.pedantic()).checkUpdate(before, wanted);
             overlap(account.name(), config);
             new Usages(machine.state()).check(account, config, before);
             if (!existing.target().isEmpty() && config.equals(before)) {

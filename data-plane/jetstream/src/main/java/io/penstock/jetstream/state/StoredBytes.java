@@ -61,8 +61,7 @@ public final class StoredBytes {
         for (Entry entry : changed) {
             entry.changed = false;
             StreamMachine stream = entry.stream;
-            // A restore asks for all its room again and again: it would stand in its own
-            // way.
+            // A restore asks for all its room again and again: it would stand in its own way.
             if (!stream.isHidden()) {
                 count(entry, stream.store().bytes());
             }
