@@ -156,6 +156,9 @@ public final class JetStream implements AutoCloseable {
                 storage.setAside,
                 repairs.diverged(),
                 repairs.repaired(),
+                repairs.undecided(),
+                repairs.unmendable(),
+                repairs.lost(),
                 scrubber.figures());
     }
 

@@ -13,6 +13,9 @@ package io.penstock.jetstream;
  * @param setAside damaged journals in the store directory, set aside, when the node started
  * @param diverged replicas found to differ from the majority, by this node as leader
  * @param repaired streams fetched from another replica
+ * @param undecided comparisons in which replicas differed and none had a majority, by this node as leader
+ * @param unmendable damaged streams without a sound replica at hand, by this node as leader
+ * @param lost messages that could not be read and were left behind when their stream moved from here
  */
 public record StorageFigures(
         long free,
@@ -25,6 +28,9 @@ public record StorageFigures(
         long setAside,
         long diverged,
         long repaired,
+        long undecided,
+        long unmendable,
+        long lost,
         Scrub scrub) {
     /**
      * What the daily reading of all files has come to.

@@ -90,6 +90,17 @@ class RepairTest {
     }
 
     @Test
+    void replicasThatDifferWithoutAMajorityAreCountedAndLeftAlone() {
+        nodes.crash(nodes.follower(), false);
+        Node follower = nodes.nodes.get(nodes.follower());
+        machine(follower).store().remove(17, false);
+        compare();
+        assertThat(nodes.leader().host.repairCounts().undecided()).isEqualTo(1);
+        assertThat(nodes.leader().host.repairCounts().diverged()).isZero();
+        assertThat(follower.host.repairCounts().repaired()).isZero();
+    }
+
+    @Test
     void aStreamThatCannotBeOpenedIsFetched() {
         nodes.nodes.values().forEach(Node::checkpoint);
         nodes.cluster.run(SECOND);

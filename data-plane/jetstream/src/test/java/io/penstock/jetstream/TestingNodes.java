@@ -24,6 +24,7 @@ import io.penstock.storage.disk.TestingDisk;
 import io.penstock.storage.store.StoreDirectory;
 import io.penstock.storage.store.StoreOptions;
 import io.penstock.storage.store.StoreTransfer;
+import io.penstock.storage.store.StoreTransfer.Purpose;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -66,7 +67,7 @@ final class TestingNodes {
             this.name = name;
             JetStreamOptions options =
                     JetStreamOptions.builder(Path.of("unused"), name).build();
-            host = new Host(cluster.loop(name), options, new Random(1), new JsApi(options));
+            host = new Host(cluster.loop(name), options, new Random(name.hashCode()), new JsApi(options));
             view = new TestingView(TestingNodes.this, name);
             host.join(view, (call, tokens) -> false);
             host.reach((node, request) -> ask(name, node, request));
@@ -126,7 +127,7 @@ final class TestingNodes {
             }
 
             @Override
-            public void fetch(long id, long index, BiConsumer<String, Exception> done) {
+            public void fetch(long id, long index, Purpose purpose, BiConsumer<String, Exception> done) {
                 boolean[] told = {false};
                 BiConsumer<String, Exception> once = (where, failure) -> {
                     if (!told[0]) {
@@ -140,7 +141,7 @@ final class TestingNodes {
                 if (leader == null || leader.log.appliedIndex() < index) {
                     loop.schedule(SECOND / 10, () -> once.accept(null, new IOException("nobody has it")));
                 } else {
-                    leader.checkpoint(() -> loop.execute(() -> copy(leader, id, once)));
+                    leader.checkpoint(() -> loop.execute(() -> copy(leader, id, purpose, once)));
                 }
             }
 
@@ -153,12 +154,12 @@ final class TestingNodes {
                         .orElse(null);
             }
 
-            private void copy(Part leader, long id, BiConsumer<String, Exception> done) {
+            private void copy(Part leader, long id, Purpose purpose, BiConsumer<String, Exception> done) {
                 try {
                     if (nodes.values().stream().noneMatch(n -> n.groups.contains(leader))) {
                         throw new IOException("the leader died");
                     }
-                    String where = stores.transfer().fetchOne(new StoreTransfer.Source() {
+                    StoreTransfer.Source source = new StoreTransfer.Source() {
                         @Override
                         public byte[] manifest() throws IOException {
                             byte[] manifest = leader.stores.transfer().manifest(id);
@@ -173,7 +174,8 @@ final class TestingNodes {
                         public InputStream open(String file) throws IOException {
                             return leader.stores.transfer().open(file);
                         }
-                    });
+                    };
+                    String where = stores.transfer().fetchOne(source, purpose);
                     loop.schedule(SECOND / 10, () -> done.accept(where, null));
                 } catch (IOException e) {
                     loop.schedule(SECOND / 10, () -> done.accept(null, e));
@@ -183,6 +185,11 @@ final class TestingNodes {
             @Override
             public void install(String where) throws IOException {
                 stores.transfer().installOne(where);
+            }
+
+            @Override
+            public void unmendable(Set<Long> ids) {
+                stores.transfer().unmendable(ids);
             }
 
             @Override
@@ -489,6 +496,22 @@ final class TestingNodes {
         }
         box.close();
         return box.messages.isEmpty() ? null : box.messages.getFirst();
+    }
+
+    /** As {@link #request}, by a client of this node; the answer is null too when nobody listens. */
+    Message requestAt(String node, long nanos, String subject, String payload, String... headers) {
+        InternalClient local = router.client(node);
+        String inbox = "_INBOX." + ++inboxes;
+        List<Message> answers = new ArrayList<>();
+        var subscription = local.subscribe(inbox, m -> answers.add(Message.of(m)));
+        boolean heard =
+                local.publish(subject, inbox, TestingNode.headers(headers), payload.getBytes(StandardCharsets.UTF_8));
+        long end = cluster.now() + nanos;
+        while (heard && answers.isEmpty() && cluster.now() < end) {
+            cluster.run(SECOND / 1000);
+        }
+        subscription.close();
+        return answers.isEmpty() ? null : answers.getFirst();
     }
 
     JsonNode api(String subject, String body) {

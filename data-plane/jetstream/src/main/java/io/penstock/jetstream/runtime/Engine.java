@@ -12,6 +12,7 @@ import io.penstock.jetstream.state.StreamSet;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StoreFactory;
+import io.penstock.storage.store.StoreTransfer.Purpose;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -270,6 +271,7 @@ public final class Engine implements ReplicatedLog.StateMachine, StreamSet.Liste
     }
 
     private void lead(long term) {
+        repairs.beforeLeading();
         leading = true;
         if (replicated) {
             LOG.info("group {}: this node leads, term {}", group, term);
@@ -357,7 +359,7 @@ public final class Engine implements ReplicatedLog.StateMachine, StreamSet.Liste
     public void streamDamaged(long id, String reason) {
         host.repairCounts().damaged.increment();
         // Not from within: the log is being applied.
-        host.loop().execute(() -> repairs.want(id, reason));
+        host.loop().execute(() -> repairs.want(id, Purpose.REPLACE, reason));
     }
 
     @Override
@@ -374,7 +376,8 @@ public final class Engine implements ReplicatedLog.StateMachine, StreamSet.Liste
     public void damaged(long id, String detail) {
         host.loop().execute(() -> {
             if (replicated && streams.get(id) != null) {
-                streamDamaged(id, detail);
+                host.repairCounts().damaged.increment();
+                repairs.want(id, Purpose.MEND, detail);
             }
         });
     }
@@ -392,8 +395,9 @@ public final class Engine implements ReplicatedLog.StateMachine, StreamSet.Liste
         return stopped;
     }
 
+    /** Whether a stream, which may be null, takes direct gets here may have changed. */
     void reconfigured(StreamMachine stream) {
-        Replica replica = held.get(stream.id());
+        Replica replica = stream == null ? null : held.get(stream.id());
         if (replica != null) {
             replica.configure();
         }

@@ -5,9 +5,15 @@ import io.penstock.jetstream.state.ByteWriter;
 import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.StreamCopy;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.storage.StorageException;
+import io.penstock.storage.store.StoreTransfer.Purpose;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Answers what other nodes ask of this one's replicas. For a stream that moves, this is the side that has it: hands out messages while it serves, fences it when the other side has nearly
@@ -39,7 +45,15 @@ final class Exporter {
     /** Publishes the leader of the group before heard; they stand behind the file. */
     static final int PASS_ON = 9;
 
+    /** The ids of the streams that wait for a copy here. */
+    static final int WANTED = 10;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Exporter.class);
+
     private final Host host;
+
+    /** The last message left out of a stream, by its generation: a piece may be asked for more than once. */
+    private final Map<Long, Long> leftOut = new HashMap<>();
 
     Exporter(Host host) {
         this.host = host;
@@ -68,7 +82,7 @@ final class Exporter {
         long number = in.varint();
         String file = in.hasMore() ? in.text() : "";
         Engine engine = host.assignedEngine(group);
-        if (question >= DESCRIBE && question <= REPAIR) {
+        if ((question >= DESCRIBE && question <= REPAIR) || question == WANTED) {
             return engine == null
                     ? failed("has no replica of group " + group)
                     : mending(engine, question, generation, number, file);
@@ -83,7 +97,7 @@ final class Exporter {
             return failed("does not lead that stream of group " + group);
         }
         return switch (question) {
-            case MESSAGES -> CompletableFuture.completedFuture(StreamCopy.messages(stream, number));
+            case MESSAGES -> messages(engine, stream, number);
             case FENCE -> fence(runtime, number);
             case REST -> rest(runtime);
             case ARRIVED -> CompletableFuture.completedFuture(new byte[0]);
@@ -91,13 +105,39 @@ final class Exporter {
         };
     }
 
+    private CompletionStage<byte[]> messages(Engine engine, StreamMachine stream, long after) {
+        try {
+            return CompletableFuture.completedFuture(
+                    StreamCopy.messages(stream, after, sequence -> leaveOut(engine, stream, sequence)));
+        } catch (StorageException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** A message cannot be read: the move waits while another replica may have it, and goes on without it otherwise. */
+    private boolean leaveOut(Engine engine, StreamMachine stream, long sequence) {
+        if (engine.replicated() && !engine.repairs().unmendable(stream.id())) {
+            return false;
+        }
+        if (sequence > leftOut.getOrDefault(stream.generation(), 0L)) {
+            leftOut.put(stream.generation(), sequence);
+            host.repairCounts().lost.increment();
+            LOG.error("stream {} moves without message {}, which no replica can read", stream.name(), sequence);
+        }
+        return true;
+    }
+
     private static CompletionStage<byte[]> mending(Engine engine, int question, long id, long number, String file) {
         Copies copies = engine.repairs().copies();
         if (question == CHECKED) {
             return engine.repairs().result(number);
         }
+        if (question == WANTED) {
+            return CompletableFuture.completedFuture(
+                    Succession.answer(engine.repairs().wanted()));
+        }
         if (question == REPAIR) {
-            engine.repairs().want(id, "differs from the other replicas");
+            engine.repairs().want(id, Purpose.REPLACE, "differs from the other replicas");
             return CompletableFuture.completedFuture(new byte[0]);
         }
         if (copies == null || !engine.leading() || engine.streams().repairing(id)) {
@@ -107,7 +147,7 @@ final class Exporter {
             return question == DESCRIBE
                     ? copies.describe(id, number)
                     : CompletableFuture.completedFuture(copies.read(file, number));
-        } catch (IOException e) {
+        } catch (IOException | StorageException e) {
             return CompletableFuture.failedFuture(e);
         }
     }

@@ -7,6 +7,7 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Arrays;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
@@ -38,7 +39,7 @@ public final class GroupCopies implements Copies {
     // --- target ---------------------------------------------------------------------------------------------------
 
     @Override
-    public void fetch(long id, long index, BiConsumer<String, Exception> done) {
+    public void fetch(long id, long index, StoreTransfer.Purpose purpose, BiConsumer<String, Exception> done) {
         String leader = engine.log().leader();
         if (leader.isEmpty() || engine.leading()) {
             engine.loop().execute(() -> done.accept(null, new IOException("no other replica leads")));
@@ -48,7 +49,7 @@ public final class GroupCopies implements Copies {
             String name = null;
             Exception failure = null;
             try {
-                name = transfer.fetchOne(new Remote(leader, id, index));
+                name = transfer.fetchOne(new Remote(leader, id, index), purpose);
             } catch (IOException | RuntimeException e) {
                 failure = e;
             }
@@ -181,6 +182,11 @@ public final class GroupCopies implements Copies {
                             }
                         },
                         background);
+    }
+
+    @Override
+    public void unmendable(Set<Long> ids) {
+        transfer.unmendable(ids);
     }
 
     @Override

@@ -7,10 +7,28 @@ public final class RepairCounts {
     final LongAdder diverged = new LongAdder();
     final LongAdder repaired = new LongAdder();
     final LongAdder damaged = new LongAdder();
+    final LongAdder undecided = new LongAdder();
+    final LongAdder unmendable = new LongAdder();
+    final LongAdder lost = new LongAdder();
 
     /** Replicas of a stream found to differ from the majority, counted by the leader. */
     public long diverged() {
         return diverged.sum();
+    }
+
+    /** Comparisons in which the replicas of a stream differed and none had a majority, counted by the leader. */
+    public long undecided() {
+        return undecided.sum();
+    }
+
+    /** Damaged streams of which no replica at hand is sound, counted by the leader. */
+    public long unmendable() {
+        return unmendable.sum();
+    }
+
+    /** Messages that no replica could read, and that a stream left behind when it moved; counted by the source. */
+    public long lost() {
+        return lost.sum();
     }
 
     /** Streams fetched from another replica. */

@@ -7,12 +7,16 @@ import io.penstock.jetstream.state.ByteReader;
 import io.penstock.jetstream.state.ByteWriter;
 import io.penstock.jetstream.state.CheckResult;
 import io.penstock.jetstream.state.RecordType;
+import io.penstock.jetstream.state.StreamSet;
+import io.penstock.storage.DamagedCopyException;
+import io.penstock.storage.store.StoreTransfer.Purpose;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
@@ -23,13 +27,14 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps the replicas of a group equal and whole. The leader has them compare what their streams come to at one entry of
  * the log; who differs from the majority, or has damaged files, fetches a copy of the stream. A leader in that position
- * lets another lead first. Owned by the loop.
+ * lets another lead first, see {@link Succession}. Owned by the loop.
  */
 final class Repairs {
     private static final Logger LOG = LoggerFactory.getLogger(Repairs.class);
     private static final long CHECK_PAUSE = 30_000_000_000L;
     private static final long ANSWER_PAUSE = 2_000_000_000L;
     private static final long RETRY_PAUSE = 2_000_000_000L;
+    private static final long LONGEST_RETRY_PAUSE = 3_600_000_000_000L;
     private static final int STREAMS_AT_ONCE = 256;
 
     /** A replica does not have the stream. */
@@ -38,16 +43,39 @@ final class Repairs {
     /** Results that are kept, for a leader that asks late. */
     private static final int RESULTS = 8;
 
-    private final Engine engine;
+    /** Why a stream is to be fetched, and when. */
+    private static final class Need {
+        final String reason;
+        Purpose purpose;
 
-    /** Streams that are to be fetched, with the reason. */
-    private final LinkedHashMap<Long, String> wanted = new LinkedHashMap<>();
+        /** Grows with each copy that is damaged too: that lasts, and a try reads the whole stream. */
+        long pause;
+
+        long triedAt;
+
+        Need(Purpose purpose, String reason) {
+            this.purpose = purpose;
+            this.reason = reason;
+        }
+    }
+
+    private final Engine engine;
+    private final Succession succession;
+
+    /** Streams that are to be fetched. */
+    private final LinkedHashMap<Long, Need> wanted = new LinkedHashMap<>();
 
     private final TreeMap<Long, CheckResult> results = new TreeMap<>();
     private Copies copies;
     private GroupLoop.Timer timer;
     private GroupLoop.Timer retry;
     private boolean running;
+
+    /** Whether the stream that is being fetched went on meanwhile: the copy does not fit it any more. */
+    private boolean overtaken;
+
+    /** The stream that is being fetched. */
+    private long fetching;
 
     /** Whether a check is on its way into the log: two in one entry could not be told apart. */
     private boolean checking;
@@ -56,6 +84,7 @@ final class Repairs {
 
     Repairs(Engine engine) {
         this.engine = engine;
+        this.succession = new Succession(engine);
     }
 
     void use(Copies way) {
@@ -75,14 +104,11 @@ final class Repairs {
             timer = null;
         }
         if (engine.leading() && engine.replicated()) {
-            if (wanted.isEmpty()) {
-                timer = engine.loop().schedule(CHECK_PAUSE, this::check);
-            } else {
-                stepAside();
-            }
-        } else {
-            go();
+            timer = engine.loop().schedule(CHECK_PAUSE, this::check);
         }
+        succession.forget();
+        wanted.values().forEach(need -> need.pause = 0);
+        go();
     }
 
     /** Has the replicas compare some streams now. */
@@ -196,6 +222,7 @@ final class Repairs {
                 .findFirst()
                 .orElse(MISSING);
         if (majority == MISSING) {
+            engine.host().repairCounts().undecided.increment();
             LOG.error("group {}: replicas differ in stream {} and none has a majority", engine.group(), id);
             return;
         }
@@ -211,7 +238,7 @@ final class Repairs {
     private void order(String node, long id) {
         LOG.error("group {}: the replica at {} differs in stream {}; it fetches a copy", engine.group(), node, id);
         if (node.equals(engine.options().serverName())) {
-            want(id, "differs from the other replicas");
+            want(id, Purpose.REPLACE, "differs from the other replicas");
         } else {
             var _ = engine.host().ask(node, Exporter.question(Exporter.REPAIR, engine.group(), id, 0));
         }
@@ -220,62 +247,99 @@ final class Repairs {
     // --- fetching -------------------------------------------------------------------------------------------------
 
     /** A stream is to be fetched from another replica. */
-    void want(long id, String reason) {
-        if (!engine.replicated() || wanted.putIfAbsent(id, reason) != null) {
+    void want(long id, Purpose purpose, String reason) {
+        Need need = wanted.get(id);
+        if (!engine.replicated() || (need != null && (need.purpose == Purpose.REPLACE || purpose == Purpose.MEND))) {
             return;
         }
+        wanted.put(id, new Need(purpose, reason));
         LOG.error("group {}: stream {} needs a copy from another replica: {}", engine.group(), id, reason);
-        if (engine.leading()) {
-            stepAside();
-        } else {
-            go();
+        engine.reconfigured(engine.streams().get(id));
+        go();
+    }
+
+    /** The streams that wait for a copy. */
+    Set<Long> wanted() {
+        return wanted.keySet();
+    }
+
+    /** Whether a stream is damaged here, and this node as its leader has looked for a sound replica in vain. */
+    boolean unmendable(long id) {
+        return succession.unmendable(id);
+    }
+
+    /** This node is about to lead: a stream that rests only for its copy serves, since there may be no better one. */
+    void beforeLeading() {
+        if (running && resume(fetching)) {
+            overtaken = true;
         }
     }
 
-    private void stepAside() {
-        if (engine.log() instanceof RaftGroup group) {
-            LOG.warn("group {}: another replica is to lead while this one is mended", engine.group());
-            var _ = group.transferLeadership("").whenComplete((done, failure) -> {
-                if (failure != null) {
-                    later();
-                }
-            });
+    private boolean resume(long id) {
+        Need need = wanted.get(id);
+        if (need == null || need.purpose != Purpose.MEND) {
+            return false;
         }
+        if (!engine.streams().resume(id)) {
+            need.purpose = engine.streams().repairing(id) ? Purpose.REPLACE : need.purpose;
+            return false;
+        }
+        engine.reconfigured(engine.streams().get(id));
+        return true;
     }
 
     private void later() {
         if (retry == null) {
             retry = engine.loop().schedule(RETRY_PAUSE, () -> {
                 retry = null;
-                if (wanted.isEmpty()) {
-                    return;
-                }
-                if (engine.leading()) {
-                    stepAside();
-                } else {
-                    go();
-                }
+                go();
             });
         }
     }
 
+    /** Takes the next step, and looks again later, while a stream is wanted. */
     private void go() {
-        if (running || wanted.isEmpty() || copies == null || engine.leading() || engine.isStopped()) {
+        StreamSet streams = engine.streams();
+        wanted.entrySet().removeIf(e -> e.getValue().purpose == Purpose.MEND && streams.get(e.getKey()) == null);
+        if (wanted.isEmpty() || engine.isStopped()) {
             return;
         }
-        if (engine.log().leader().isEmpty()) {
-            later();
-            return;
+        later();
+        if (engine.leading()) {
+            stepAside();
+        } else if (!running && copies != null && !engine.log().leader().isEmpty()) {
+            long now = engine.loop().steady();
+            wanted.entrySet().stream()
+                    .filter(e -> e.getValue().pause == 0 || now - e.getValue().triedAt >= e.getValue().pause)
+                    .findFirst()
+                    .ifPresent(e -> fetch(e.getKey(), e.getValue().purpose));
         }
-        long id = wanted.keySet().iterator().next();
+    }
+
+    private void stepAside() {
+        if (engine.log() instanceof RaftGroup group) {
+            if (wanted.values().stream().allMatch(need -> need.purpose == Purpose.MEND)) {
+                succession.look(group, wanted.keySet());
+            } else {
+                succession.handOn(group, "");
+            }
+        }
+    }
+
+    private void fetch(long id, Purpose purpose) {
         running = true;
+        overtaken = false;
+        fetching = id;
         engine.streams().beginRepair(id);
-        copies.fetch(id, engine.log().appliedIndex(), (name, failure) -> arrived(id, name, failure));
+        engine.reconfigured(engine.streams().get(id));
+        copies.fetch(id, engine.log().appliedIndex(), purpose, (name, failure) -> arrived(id, name, failure));
     }
 
     private void arrived(long id, String name, Exception failure) {
         running = false;
-        if (engine.isStopped() || !wanted.containsKey(id)) {
+        Need need = wanted.get(id);
+        // Without a backlog the stream was deleted meanwhile, or all were replaced.
+        if (engine.isStopped() || need == null || overtaken || !engine.streams().repairing(id)) {
             return;
         }
         if (failure instanceof NoSuchFileException) {
@@ -291,9 +355,12 @@ final class Repairs {
                     engine.group(),
                     id,
                     failure == null ? "too much came meanwhile" : failure.toString());
+            if (resume(id) && failure instanceof DamagedCopyException) {
+                need.pause = Math.clamp(need.pause * 2, RETRY_PAUSE, LONGEST_RETRY_PAUSE);
+                need.triedAt = engine.loop().steady();
+            }
             // Another stream first, if there is one.
-            wanted.put(id, wanted.remove(id));
-            later();
+            wanted.putLast(id, need);
             return;
         }
         try {
@@ -302,12 +369,12 @@ final class Repairs {
             if (!engine.streams().finishRepair(id)) {
                 throw new IOException("the copy cannot be opened");
             }
-            String reason = wanted.remove(id);
+            wanted.remove(id);
             engine.host().repairCounts().repaired.increment();
-            LOG.info("group {}: stream {} is whole again; before: {}", engine.group(), id, reason);
+            LOG.info("group {}: stream {} is whole again; before: {}", engine.group(), id, need.reason);
         } catch (IOException | RuntimeException e) {
             LOG.error("group {}: the copy of stream {} cannot be put in place", engine.group(), id, e);
-            later();
+            need.purpose = Purpose.REPLACE;
             return;
         }
         go();

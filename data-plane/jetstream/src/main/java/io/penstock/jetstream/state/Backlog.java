@@ -16,6 +16,9 @@ final class Backlog {
     private long size;
     private boolean overflown;
 
+    /** Whether the stream had followed the log up to the first of these records. */
+    private boolean seamless;
+
     void hold(long index, int position, long now, byte[] bytes, int offset, int end) {
         size += end - offset;
         if (size > MOST) {
@@ -35,7 +38,13 @@ final class Backlog {
         return overflown;
     }
 
-    void begin() {
+    /** Whether the stream can go on with these records when no copy comes. */
+    boolean resumable() {
+        return seamless && !overflown;
+    }
+
+    void begin(boolean followedTheLog) {
+        seamless = followedTheLog;
         records = new ArrayList<>();
         size = 0;
         overflown = false;

@@ -1,9 +1,11 @@
 package io.penstock.jetstream.state;
 
 import io.penstock.protocol.SubjectFilter;
+import io.penstock.storage.CorruptRecordException;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamState;
 import io.penstock.storage.StreamStore;
+import java.util.function.LongPredicate;
 
 /**
  * How a stream gets from one group to another, as bodies of records: first its messages piece by piece, while the stream
@@ -19,13 +21,26 @@ public final class StreamCopy {
 
     private StreamCopy() {}
 
-    /** The messages behind a sequence, as many as a record should carry; nothing when there are none. */
-    public static byte[] messages(StreamMachine stream, long after) {
+    /**
+     * The messages behind a sequence, as many as a record should carry; nothing when there are none.
+     *
+     * @param leaveOut is asked about the sequence of a message that cannot be read; unless it agrees, that is thrown
+     */
+    public static byte[] messages(StreamMachine stream, long after, LongPredicate leaveOut) {
         ByteWriter out = new ByteWriter(PIECE);
         StreamStore store = stream.store();
-        for (StoredMessage m = store.next(SubjectFilter.ALL, after + 1);
-                m != null && out.length() < PIECE;
-                m = store.next(SubjectFilter.ALL, m.sequence() + 1)) {
+        for (long sequence = store.nextSequence(SubjectFilter.ALL, after + 1);
+                sequence > 0 && out.length() < PIECE;
+                sequence = store.nextSequence(SubjectFilter.ALL, sequence + 1)) {
+            StoredMessage m;
+            try {
+                m = store.load(sequence);
+            } catch (CorruptRecordException e) {
+                if (leaveOut.test(sequence)) {
+                    continue;
+                }
+                throw e;
+            }
             out.varint(m.sequence()).varint(m.timestampNanos()).latin(m.subject());
             out.block(m.headers()).block(m.payload());
         }

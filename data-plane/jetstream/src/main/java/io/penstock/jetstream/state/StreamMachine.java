@@ -164,8 +164,7 @@ public final class StreamMachine implements Checkpointed {
         configure(JetStreamJson.readOwn(in.block(), StreamConfig.class));
         consumers.clear();
         decodeState(in, true);
-        phase = Phase.SERVING;
-        changed = true;
+        phase(Phase.SERVING);
     }
 
     /** Notes what the headers of a message say that comes from a backup. */
@@ -477,6 +476,11 @@ public final class StreamMachine implements Checkpointed {
     /** Stops the stream: its store could not follow the log. What the log holds is applied again at the next start. */
     public void fail(String reason) {
         failure = reason;
+    }
+
+    /** Takes records again; for a stream that was stopped though its store could follow. */
+    void resume() {
+        failure = null;
     }
 
     /** Removes every trace of the stream from memory and disk. */

@@ -203,12 +203,25 @@ public final class StreamSet {
 
     /** From here on what the log brings for a stream is kept until a copy is there; its present state stays as it is. */
     public void beginRepair(long id) {
-        backlogs.computeIfAbsent(id, i -> new Backlog()).begin();
         StreamMachine stream = streams.get(id);
-        if (stream != null && stream.failure() == null) {
+        boolean works = stream != null && stream.failure() == null;
+        backlogs.computeIfAbsent(id, i -> new Backlog()).begin(works);
+        if (works) {
             // No checkpoint may claim what is kept here and not applied.
             stream.fail("a copy from another replica is on its way");
         }
+    }
+
+    /** No copy came: a stream that was stopped only to wait for it goes on as it is. Answers whether it does. */
+    public boolean resume(long id) {
+        Backlog backlog = backlogs.get(id);
+        if (backlog == null || !backlog.resumable() || !streams.containsKey(id)) {
+            return false;
+        }
+        backlogs.remove(id);
+        streams.get(id).resume();
+        applyHeld(backlog);
+        return true;
     }
 
     /** The others do not have the stream any more: the record that removes it is on its way, or came. */
@@ -263,10 +276,14 @@ public final class StreamSet {
         }
         backlogs.remove(id);
         add(StreamMachine.recover(id, stored.account(), stores.open(stored), null));
+        applyHeld(backlog);
+        return true;
+    }
+
+    private void applyHeld(Backlog backlog) {
         for (Backlog.Held held : backlog.records()) {
             apply(held.index(), held.position(), held.now(), held.bytes(), 0, held.bytes().length);
         }
-        return true;
     }
 
     private static boolean taken(Phase phase, RecordType type) {

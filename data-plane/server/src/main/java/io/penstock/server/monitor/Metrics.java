@@ -160,6 +160,9 @@ final class Metrics {
         gauge("penstock_storage_set_aside", "Damaged journals set aside in the store.", figures.setAside());
         counter("penstock_repair_diverged", "Replicas found to differ from the majority.", figures.diverged());
         counter("penstock_repair_repaired", "Streams fetched from another replica.", figures.repaired());
+        counter("penstock_repair_undecided", "Times replicas differed without a majority.", figures.undecided());
+        counter("penstock_repair_unmendable", "Damaged streams without a sound replica.", figures.unmendable());
+        counter("penstock_repair_lost_messages", "Unreadable messages left behind by a move.", figures.lost());
         counter(
                 "penstock_scrub_runs",
                 "Times all files were read and verified.",

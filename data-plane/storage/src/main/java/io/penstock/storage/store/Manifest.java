@@ -80,7 +80,20 @@ record Manifest(
             return isPacked() ? packed : length;
         }
 
+        boolean isLive(int ordinal) {
+            return deleted == null || (deleted[ordinal >>> 6] & (1L << ordinal)) == 0;
+        }
+
+        /** The same records in a file that is not compressed. */
+        BlockEntry plain() {
+            return with(0, index);
+        }
+
         BlockEntry with(byte[] newIndex) {
+            return with(packed, newIndex);
+        }
+
+        private BlockEntry with(int newPacked, byte[] newIndex) {
             return new BlockEntry(
                     id,
                     base,
@@ -92,11 +105,25 @@ record Manifest(
                     firstTimestamp,
                     lastTimestamp,
                     sealed,
-                    packed,
+                    newPacked,
                     erasing,
                     deleted,
                     newIndex);
         }
+    }
+
+    Manifest with(List<BlockEntry> newBlocks) {
+        return new Manifest(
+                generation,
+                incarnation,
+                account,
+                stream,
+                appliedIndex,
+                attachment,
+                lastSequence,
+                lastTimestamp,
+                nextBlock,
+                newBlocks);
     }
 
     byte[] encode() {

@@ -135,6 +135,12 @@ final class RecordFormat {
                 Arrays.copyOfRange(bytes, payload, at + length(bytes, at)));
     }
 
+    /** Whether a file begins with an undamaged header that is not this one. */
+    static boolean isOtherFileHeader(byte[] file, byte[] header) {
+        byte[] its = fileHeader(Bytes.getLong(file, 8), Bytes.getLong(file, 16));
+        return Arrays.equals(file, 0, FILE_HEADER, its, 0, FILE_HEADER) && !Arrays.equals(its, header);
+    }
+
     static byte[] fileHeader(long incarnation, long segment) {
         byte[] header = new byte[FILE_HEADER];
         Bytes.putInt(header, 0, MAGIC);

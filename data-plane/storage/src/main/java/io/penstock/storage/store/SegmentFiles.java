@@ -30,8 +30,13 @@ final class SegmentFiles {
 
     /** Opens a segment for reading; the answer is for one thread. */
     static DiskFile openRead(StoreContext context, Path path) throws IOException {
-        DiskFile file = context.disk.openRead(path);
-        return packed(path) ? PackedFile.open(file, path, context.events, new UnpackedBlocks(1)) : file;
+        return openRead(context.disk, path, context.events);
+    }
+
+    /** The same, with another listener. */
+    static DiskFile openRead(Disk disk, Path path, StorageListener events) throws IOException {
+        DiskFile file = disk.openRead(path);
+        return packed(path) ? PackedFile.open(file, path, events, new UnpackedBlocks(1)) : file;
     }
 
     /** Opens a segment for reading and writing; a compressed one for reading. */

@@ -1,12 +1,18 @@
 package io.penstock.storage.store;
 
+import io.penstock.storage.disk.DiskFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.zip.CRC32C;
 
 /** Knows which files in a store's directory are its own. */
 final class StoreFiles {
+    private static final int PIECE = 256 << 10;
+
     private StoreFiles() {}
 
     /** Removes segments and temporary files that the manifest does not speak of; others are left alone. */
@@ -36,6 +42,36 @@ final class StoreFiles {
         } else {
             context.events.unknown(path.toString(), "not a file of the store; left alone");
         }
+    }
+
+    /** Writes a file anew and forces it. */
+    static void write(StoreContext context, Path target, byte[] bytes) throws IOException {
+        try (DiskFile out = context.disk.open(target)) {
+            out.truncate(0);
+            out.writeFully(ByteBuffer.wrap(bytes), 0);
+            out.force();
+        }
+    }
+
+    /** Checksum of the first bytes of a file; -1 when it is shorter. */
+    static long checksum(StoreContext context, Path path, long length) throws IOException {
+        if (!context.disk.exists(path)) {
+            throw new NoSuchFileException(path.toString());
+        }
+        CRC32C crc = new CRC32C();
+        try (DiskFile file = context.disk.openRead(path)) {
+            ByteBuffer piece = ByteBuffer.allocate(PIECE);
+            for (long at = 0; at < length; ) {
+                piece.clear().limit((int) Math.min(PIECE, length - at));
+                int read = file.readUpTo(piece, at);
+                if (read == 0) {
+                    return -1;
+                }
+                crc.update(piece.flip());
+                at += read;
+            }
+        }
+        return crc.getValue();
     }
 
     static void deleteTree(StoreContext context, Path directory) throws IOException {

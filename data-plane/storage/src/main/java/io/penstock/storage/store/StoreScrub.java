@@ -1,22 +1,19 @@
 package io.penstock.storage.store;
 
 import io.penstock.storage.CorruptRecordException;
-import io.penstock.storage.disk.DiskFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.LongConsumer;
-import java.util.zip.CRC32C;
 
 /**
- * Reads the files that the last checkpoints speak of and verifies every record, beside the loop: what is damaged is
+ * Reads the files that the last checkpoints speak of and verifies every message, beside the loop: what is damaged is
  * found before somebody asks for it.
  */
 final class StoreScrub {
     private final StoreContext context;
     private final LongConsumer read;
-    private final CRC32C crc = new CRC32C();
     private long damaged;
 
     /** @param read hears of the bytes of each segment, with 0 of each manifest, and may wait */
@@ -44,41 +41,43 @@ final class StoreScrub {
 
     private void stream(Path directory, Manifest manifest) throws IOException {
         for (Manifest.BlockEntry block : manifest.blocks()) {
-            Path path = directory.resolve(block.segmentName());
-            byte[] bytes = new byte[block.length()];
-            try (DiskFile file = SegmentFiles.openRead(context, path)) {
-                int length = file.readUpTo(ByteBuffer.wrap(bytes), 0);
-                if (length < bytes.length) {
-                    report(directory, path, length, "the file ends early; it should have " + bytes.length, block);
-                    continue;
-                }
-            } catch (NoSuchFileException e) {
-                report(directory, path, 0, "the file is missing", block);
-                continue;
-            }
-            read.accept(bytes.length);
-            int at = RecordFormat.FILE_HEADER;
-            while (at < bytes.length) {
-                int length = bytes.length - at < RecordFormat.HEADER ? 0 : RecordFormat.length(bytes, at);
-                if (length < RecordFormat.HEADER
-                        || length > bytes.length - at
-                        || !RecordFormat.sound(bytes, at, length, crc)) {
-                    report(directory, path, at, "checksum does not match", block);
-                    break;
-                }
-                at += length;
-            }
+            verify(directory, manifest, block);
+            read.accept(block.length());
         }
     }
 
-    /** Reports damage, unless the block has been compacted or deleted since. */
-    private void report(Path directory, Path path, long offset, String detail, Manifest.BlockEntry block)
-            throws IOException {
-        ManifestFile now = context.disk.isDirectory(directory) ? ManifestFile.read(context, directory) : null;
-        boolean still = now != null && now.manifest().blocks().stream().anyMatch(b -> b.id() == block.id());
-        if (still) {
-            damaged++;
-            context.events.damaged(path.toString(), offset, detail + ", found by a scrub");
+    /**
+     * Verifies one segment.
+     *
+     * @throws NoSuchFileException when the last checkpoint does not speak of it
+     */
+    boolean sound(Path segment) throws IOException {
+        Path directory = segment.getParent();
+        Manifest manifest = manifest(directory);
+        for (Manifest.BlockEntry block : manifest == null ? List.<Manifest.BlockEntry>of() : manifest.blocks()) {
+            if (directory.resolve(block.segmentName()).equals(segment)) {
+                return verify(directory, manifest, block);
+            }
         }
+        throw new NoSuchFileException(segment.toString());
+    }
+
+    /** Reports damage and answers false, unless the block has been compacted or deleted since. */
+    private boolean verify(Path directory, Manifest manifest, Manifest.BlockEntry block) throws IOException {
+        SegmentCheck.Flaw flaw = SegmentCheck.of(context, directory, manifest.incarnation(), block)
+                .flaw();
+        Manifest now = flaw == null ? null : manifest(directory);
+        if (now == null || now.blocks().stream().noneMatch(b -> b.id() == block.id())) {
+            return true;
+        }
+        damaged++;
+        context.events.damaged(
+                directory.resolve(block.segmentName()).toString(), flaw.offset(), flaw.detail() + ", found by a scrub");
+        return false;
+    }
+
+    private Manifest manifest(Path directory) throws IOException {
+        ManifestFile file = context.disk.isDirectory(directory) ? ManifestFile.read(context, directory) : null;
+        return file == null ? null : file.manifest();
     }
 }

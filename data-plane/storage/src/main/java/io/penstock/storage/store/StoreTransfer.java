@@ -1,20 +1,20 @@
 package io.penstock.storage.store;
 
 import io.penstock.storage.CorruptRecordException;
+import io.penstock.storage.DamagedCopyException;
 import io.penstock.storage.StorageException;
-import io.penstock.storage.disk.DiskFile;
 import io.penstock.storage.disk.DiskStreams;
+import io.penstock.storage.store.StreamFetch.Damage;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.zip.CRC32C;
 
 /**
  * Copies all streams of a node's directory to another node: what their last checkpoints hold, file by file. At the
@@ -22,7 +22,7 @@ import java.util.zip.CRC32C;
  * does it take the place of what was there, also after a crash half-way.
  *
  * <p>A file the target has already is not sent again: segments that agree in everything the manifest says are compared
- * by checksum.
+ * by checksum. Every message of a copy is verified, see {@link StreamFetch}.
  */
 public final class StoreTransfer {
     /** The way to the node that has the files. */
@@ -37,12 +37,30 @@ public final class StoreTransfer {
         InputStream open(String file) throws IOException;
     }
 
+    /** What a copy is for, and so what becomes of messages that are damaged at the source. */
+    public enum Purpose {
+        /** The target is behind: it fills in what it has, and takes damage when the source knows of nothing better. */
+        CATCH_UP,
+        /** The target has damaged messages and works otherwise: it fills in what it has, and takes no damage. */
+        MEND,
+        /** What the target has is not to be trusted: it takes damage when the source knows of nothing better. */
+        REPLACE
+    }
+
+    /** Behind the name of a segment: asks the source to verify it. The answer is one of the three bytes below. */
+    static final String VERDICT = ".verdict";
+
+    static final byte SOUND = 0;
+    static final byte DAMAGED = 1;
+
+    /** Damaged, and the source has looked for a sound replica in vain. */
+    static final byte UNMENDABLE = 2;
+
     static final String INCOMING = ".incoming";
     private static final String REPAIR = ".repair";
     private static final String READY = "ready";
-    private static final String CHECKSUM = ".crc";
+    static final String CHECKSUM = ".crc";
     private static final int VERSION = 1;
-    private static final int PIECE = 256 << 10;
 
     /** How often the manifest is asked for again because a file was gone. */
     private static final int TRIES = 20;
@@ -50,6 +68,12 @@ public final class StoreTransfer {
     private final StoreContext context;
     private final StoreDirectory directory;
     private final Path root;
+    private volatile Set<Long> unmendable = Set.of();
+
+    /** In what was fetched last, of all streams and of one; written by who fetches, read on the loop. */
+    private volatile List<Damage> incomingDamage = List.of();
+
+    private volatile List<Damage> repairDamage = List.of();
 
     StoreTransfer(StoreContext context, StoreDirectory directory, Path root) {
         this.context = context;
@@ -87,15 +111,19 @@ public final class StoreTransfer {
         return root.relativize(path).toString().replace('\\', '/');
     }
 
-    /** Opens a file a manifest named, or the checksum of one. Any thread. */
+    /** Opens a file a manifest named, the checksum of one, or the verdict on one. Any thread. */
     public InputStream open(String file) throws IOException {
         if (file.endsWith(CHECKSUM)) {
             String name = file.substring(0, file.length() - CHECKSUM.length());
             int colon = name.lastIndexOf(':');
             long length = Long.parseLong(name.substring(colon + 1));
             byte[] answer = new byte[8];
-            Bytes.putLong(answer, 0, checksum(resolve(name.substring(0, colon)), length));
+            Bytes.putLong(answer, 0, StoreFiles.checksum(context, resolve(name.substring(0, colon)), length));
             return new ByteArrayInputStream(answer);
+        }
+        if (file.endsWith(VERDICT)) {
+            Path segment = resolve(file.substring(0, file.length() - VERDICT.length()));
+            return new ByteArrayInputStream(new byte[] {verdict(segment)});
         }
         Path path = resolve(file);
         if (!context.disk.exists(path)) {
@@ -113,30 +141,26 @@ public final class StoreTransfer {
         return path;
     }
 
-    /** Checksum of the first bytes of a file; -1 when it is shorter. */
-    private long checksum(Path path, long length) throws IOException {
-        if (!context.disk.exists(path)) {
-            throw new NoSuchFileException(path.toString());
+    /** Verifies a segment that arrived damaged elsewhere; damage is told to the listener, as by a scrub. */
+    private byte verdict(Path segment) throws IOException {
+        if (new StoreScrub(context, read -> {}).sound(segment)) {
+            return SOUND;
         }
-        CRC32C crc = new CRC32C();
-        try (DiskFile file = context.disk.openRead(path)) {
-            ByteBuffer piece = ByteBuffer.allocate(PIECE);
-            for (long at = 0; at < length; ) {
-                piece.clear().limit((int) Math.min(PIECE, length - at));
-                int read = file.readUpTo(piece, at);
-                if (read == 0) {
-                    return -1;
-                }
-                crc.update(piece.flip());
-                at += read;
-            }
-        }
-        return crc.getValue();
+        return unmendable.contains(StoreDirectory.incarnationOf(segment)) ? UNMENDABLE : DAMAGED;
+    }
+
+    /** The incarnations of the streams of which no sound copy is to be waited for. Any thread. */
+    public void unmendable(Set<Long> incarnations) {
+        unmendable = Set.copyOf(incarnations);
     }
 
     // --- target ---------------------------------------------------------------------------------------------------
 
-    /** Brings all files together beside the present state; whole and durable when this returns. Not on the loop. */
+    /**
+     * Brings all files together beside the present state; whole and durable when this returns. Not on the loop.
+     *
+     * @throws DamagedCopyException when the source is to be mended first
+     */
     public void fetch(Source source) throws IOException {
         Path incoming = root.resolve(INCOMING);
         discard();
@@ -144,10 +168,13 @@ public final class StoreTransfer {
         NoSuchFileException gone = null;
         for (int i = 0; i < TRIES; i++) {
             Map<String, byte[]> streams = decode(source.manifest());
+            List<Damage> damage = new ArrayList<>();
             try {
                 for (Map.Entry<String, byte[]> stream : streams.entrySet()) {
-                    fetchStream(source, stream.getKey(), stream.getValue(), incoming);
+                    stream.setValue(fetchStream(
+                            source, Purpose.CATCH_UP, stream.getKey(), stream.getValue(), incoming, damage));
                 }
+                incomingDamage = damage;
                 removeOthers(incoming, streams);
                 ready(incoming, streams);
                 return;
@@ -175,122 +202,28 @@ public final class StoreTransfer {
         return streams;
     }
 
-    private void fetchStream(Source source, String name, byte[] bytes, Path base) throws IOException {
+    /** Answers the manifest of the copy, which differs from the source's where a segment was mended. */
+    private byte[] fetchStream(
+            Source source, Purpose purpose, String name, byte[] bytes, Path base, List<Damage> damage)
+            throws IOException {
         Manifest manifest = Manifest.decode(bytes);
         Path own = root.resolve(name).normalize();
         Path target = base.resolve(name).normalize();
         if (manifest == null || !own.startsWith(root) || StoreNames.incarnation(target) != manifest.incarnation()) {
             throw new IOException("the manifest of " + name + " is damaged");
         }
-        context.disk.createDirectories(target);
-        Map<Long, Manifest.BlockEntry> here = ownBlocks(own);
-        for (Manifest.BlockEntry block : manifest.blocks()) {
-            String segment = block.segmentName();
-            int length = block.fileBytes();
-            boolean reuse = same(block, here.get(block.id()))
-                    && sameBytes(source, name + "/" + segment, own.resolve(segment), length);
-            fetchFile(source, name + "/" + segment, own.resolve(segment), target.resolve(segment), length, reuse);
-            if (block.sealed()) {
-                String index = FileBlock.indexName(block.id());
-                fetchFile(source, name + "/" + index, own.resolve(index), target.resolve(index), -1, reuse);
-            }
-        }
-        write(target.resolve(Manifest.COPY), bytes);
-        write(target.resolve(Manifest.NAME), bytes);
-        context.disk.forceDirectory(target);
+        StreamFetch fetch = new StreamFetch(context, source, purpose, name, manifest, own, target);
+        byte[] copied = fetch.run();
+        damage.addAll(fetch.damage());
+        return copied;
     }
 
-    private Map<Long, Manifest.BlockEntry> ownBlocks(Path own) {
-        Map<Long, Manifest.BlockEntry> blocks = new TreeMap<>();
-        try {
-            ManifestFile file = context.disk.isDirectory(own) ? ManifestFile.read(context, own) : null;
-            if (file != null) {
-                file.manifest().blocks().forEach(block -> blocks.put(block.id(), block));
-            }
-        } catch (IOException | CorruptRecordException e) {
-            context.events.damaged(own.toString(), 0, "nothing of it is used for a copy: " + e.getMessage());
-        }
-        return blocks;
-    }
-
-    private static boolean same(Manifest.BlockEntry a, Manifest.BlockEntry b) {
-        return b != null
-                && a.sealed()
-                && b.sealed()
-                && a.base() == b.base()
-                && a.last() == b.last()
-                && a.count() == b.count()
-                && a.length() == b.length()
-                && a.packed() == b.packed()
-                && a.firstTimestamp() == b.firstTimestamp()
-                && a.lastTimestamp() == b.lastTimestamp();
-    }
-
-    private boolean sameBytes(Source source, String file, Path own, long length) throws IOException {
-        try {
-            long here = checksum(own, length);
-            try (InputStream in = source.open(file + ":" + length + CHECKSUM)) {
-                byte[] there = in.readNBytes(8);
-                return there.length == 8 && here >= 0 && Bytes.getLong(there, 0) == here;
-            }
-        } catch (NoSuchFileException e) {
-            return false;
-        }
-    }
-
-    /** Brings a file, {@code length} bytes of it or all when that is -1; one that is here already stays. */
-    private void fetchFile(Source source, String file, Path own, Path target, long length, boolean reuse)
-            throws IOException {
-        if (context.disk.exists(target) && hasLength(target, length)) {
-            return;
-        }
-        try (InputStream in =
-                reuse && context.disk.exists(own) ? DiskStreams.input(context.disk.openRead(own)) : source.open(file)) {
-            write(target, in, length, file);
-        } catch (NoSuchFileException e) {
-            if (length >= 0) {
-                throw e;
-            }
-            // An index is made anew from the records.
-        }
-    }
-
-    private boolean hasLength(Path path, long length) throws IOException {
-        if (length < 0) {
-            return true;
-        }
-        try (DiskFile file = context.disk.openRead(path)) {
-            return file.size() == length;
-        }
-    }
-
-    private void write(Path target, InputStream in, long length, String name) throws IOException {
-        byte[] piece = new byte[PIECE];
-        long at = 0;
-        try (DiskFile out = context.disk.open(target)) {
-            out.truncate(0);
-            while (length < 0 || at < length) {
-                int wanted = length < 0 ? PIECE : (int) Math.min(PIECE, length - at);
-                int read = in.readNBytes(piece, 0, wanted);
-                if (read == 0) {
-                    break;
-                }
-                out.writeFully(ByteBuffer.wrap(piece, 0, read), at);
-                at += read;
-            }
-            out.force();
-        }
-        if (length >= 0 && at < length) {
-            throw new IOException(name + " has " + at + " bytes at its source, and should have " + length);
-        }
-    }
-
-    private void write(Path target, byte[] bytes) throws IOException {
-        try (DiskFile out = context.disk.open(target)) {
-            out.truncate(0);
-            out.writeFully(ByteBuffer.wrap(bytes), 0);
-            out.force();
-        }
+    /** Damage that came with a copy is this node's from now on. */
+    private void tell(List<Damage> damage) {
+        damage.forEach(each -> context.events.damaged(
+                root.resolve(each.file()).toString(),
+                each.flaw().offset(),
+                each.flaw().detail() + ", as at the node it was copied from"));
     }
 
     /** What an earlier manifest named and the last one does not. */
@@ -318,7 +251,7 @@ public final class StoreTransfer {
         context.disk.forceDirectory(root);
         Encoder names = new Encoder().putInt(streams.size());
         streams.keySet().forEach(names::putText);
-        write(incoming.resolve(READY + Manifest.TEMPORARY), names.sealed());
+        StoreFiles.write(context, incoming.resolve(READY + Manifest.TEMPORARY), names.sealed());
         context.disk.rename(incoming.resolve(READY + Manifest.TEMPORARY), incoming.resolve(READY));
     }
 
@@ -350,8 +283,9 @@ public final class StoreTransfer {
      *
      * @return where it lies among the streams
      * @throws NoSuchFileException when the source does not have it
+     * @throws DamagedCopyException when the source is to be mended first
      */
-    public String fetchOne(Source source) throws IOException {
+    public String fetchOne(Source source, Purpose purpose) throws IOException {
         Path repair = root.resolve(REPAIR);
         NoSuchFileException gone = null;
         for (int i = 0; i < TRIES; i++) {
@@ -366,7 +300,9 @@ public final class StoreTransfer {
             }
             Map.Entry<String, byte[]> stream = streams.entrySet().iterator().next();
             try {
-                fetchStream(source, stream.getKey(), stream.getValue(), repair);
+                List<Damage> damage = new ArrayList<>();
+                fetchStream(source, purpose, stream.getKey(), stream.getValue(), repair, damage);
+                repairDamage = damage;
                 return stream.getKey();
             } catch (NoSuchFileException e) {
                 gone = e;
@@ -389,6 +325,7 @@ public final class StoreTransfer {
         context.disk.rename(from, to);
         context.disk.forceDirectory(to.getParent());
         context.disk.forceDirectory(to.getParent().getParent());
+        tell(repairDamage);
     }
 
     /** Drops what was fetched. */
@@ -436,6 +373,7 @@ public final class StoreTransfer {
             context.disk.forceDirectory(path);
         }
         discard();
+        tell(incomingDamage);
     }
 
     /** Ends what a crash left half-way; before any store is opened. */

@@ -1,0 +1,232 @@
+package io.penstock.jetstream;
+
+import static io.penstock.jetstream.TestingNodes.SECOND;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.jetstream.TestingNodes.Node;
+import io.penstock.jetstream.runtime.Host;
+import io.penstock.jetstream.runtime.RepairCounts;
+import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.storage.CorruptRecordException;
+import io.penstock.storage.StoredMessage;
+import io.penstock.storage.disk.TestingDisk;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.ToLongFunction;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Damage that nobody has noticed yet does not spread with copies; where no replica is sound, all else goes on. */
+class DamagedCopyTest {
+    private final TestingNodes nodes = new TestingNodes(29);
+    private int published;
+
+    @BeforeEach
+    void fill() {
+        nodes.create("S", "\"subjects\":[\"s.>\"]");
+        publish(200);
+        checkpoint();
+    }
+
+    private static String payload(long sequence) {
+        return "<message " + sequence + ">";
+    }
+
+    private void publish(int count) {
+        for (int i = 0; i < count; i++) {
+            published++;
+            assertThat(nodes.publish("s.1", payload(published), "id" + published)
+                            .path("seq")
+                            .asInt())
+                    .isEqualTo(published);
+        }
+    }
+
+    /** Everything is in the files of the nodes that run, and their logs are cut. */
+    private void checkpoint() {
+        nodes.cluster.run(SECOND);
+        nodes.nodes.values().forEach(Node::checkpoint);
+        nodes.cluster.run(SECOND);
+    }
+
+    private void flip(String node, long sequence) {
+        TestingDisk disk = nodes.disks.get(node);
+        for (Path file : disk.files()) {
+            byte[] bytes = disk.bytes(file);
+            int at = new String(bytes, ISO_8859_1).indexOf(payload(sequence));
+            if (at >= 0 && file.toString().endsWith(".seg") && !file.toString().contains("/.")) {
+                bytes[at + 1] ^= 16;
+                disk.overwrite(file, bytes);
+                return;
+            }
+        }
+        throw new AssertionError("no file of " + node + " has message " + sequence);
+    }
+
+    private void scrub(String node) {
+        try {
+            nodes.nodes.get(node).groups.getFirst().stores.scrub(read -> {});
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private List<Long> unreadable(StreamMachine stream) {
+        List<Long> unreadable = new ArrayList<>();
+        for (long sequence = 1; sequence <= published; sequence++) {
+            try {
+                StoredMessage message = stream.store().load(sequence);
+                if (message == null || !new String(message.payload(), ISO_8859_1).equals(payload(sequence))) {
+                    unreadable.add(sequence);
+                }
+            } catch (CorruptRecordException e) {
+                unreadable.add(sequence);
+            }
+        }
+        return unreadable;
+    }
+
+    private List<Long> unreadable(String node) {
+        return unreadable(
+                nodes.nodes.get(node).engine.streams().all().iterator().next());
+    }
+
+    private void assertAllSound() {
+        nodes.settle();
+        nodes.nodes
+                .keySet()
+                .forEach(node -> assertThat(unreadable(node)).as(node).isEmpty());
+    }
+
+    private long counted(ToLongFunction<RepairCounts> count) {
+        return nodes.nodes.values().stream()
+                .mapToLong(node -> count.applyAsLong(node.host.repairCounts()))
+                .sum();
+    }
+
+    /** A node loses the stream's files and falls behind the log, so that it needs a copy of the group. */
+    private void replace(String node) throws IOException {
+        nodes.crash(node, false);
+        TestingDisk disk = nodes.disks.get(node);
+        disk.rename(Path.of("/js", TestingNodes.GROUP), Path.of("/.lost"));
+        publish(5);
+        checkpoint();
+        nodes.restart(node);
+    }
+
+    private List<String> followers() {
+        String leader = nodes.awaitLeader().name;
+        return nodes.nodes.keySet().stream().filter(n -> !n.equals(leader)).toList();
+    }
+
+    @Test
+    void aFlippedBitOfTheLeaderDoesNotOutliveTheReplacementOfTheOthers() throws IOException {
+        flip(nodes.awaitLeader().name, 17);
+        for (String node : followers()) {
+            replace(node);
+            nodes.settle();
+        }
+        assertAllSound();
+        assertThat(counted(RepairCounts::unmendable)).isZero();
+    }
+
+    @Test
+    void aRepairDoesNotTradeOneDamageForTheLeaders() {
+        String follower = nodes.follower();
+        flip(nodes.awaitLeader().name, 17);
+        flip(follower, 150);
+        scrub(follower);
+        nodes.cluster.run(SECOND);
+        assertAllSound();
+    }
+
+    @Test
+    void replicasThatAreAllDamagedInDifferentMessagesMendEachOther() {
+        flip("n1", 17);
+        flip("n2", 18);
+        flip("n3", 199);
+        nodes.nodes.keySet().forEach(this::scrub);
+        publish(50);
+        assertAllSound();
+        assertThat(counted(RepairCounts::unmendable)).isZero();
+    }
+
+    @Test
+    void aMessageThatNoReplicaCanReadIsToldAndTheStreamGoesOnUntilItIsDeleted() {
+        nodes.nodes.keySet().forEach(node -> flip(node, 17));
+        nodes.nodes.keySet().forEach(this::scrub);
+        nodes.cluster.pollUntil(() -> counted(RepairCounts::unmendable) == 1, 60 * SECOND);
+        long term = nodes.leader().log.term();
+        publish(20);
+        nodes.cluster.run(60 * SECOND);
+        assertThat(nodes.leader().log.term()).isEqualTo(term);
+        assertThat(counted(RepairCounts::unmendable)).isEqualTo(1);
+        assertThat(counted(RepairCounts::repaired)).isZero();
+        nodes.nodes.keySet().forEach(node -> assertThat(unreadable(node)).containsExactly(17L));
+
+        assertThat(nodes.api("STREAM.MSG.DELETE.S", "{\"seq\":17,\"no_erase\":true}")
+                        .get("error"))
+                .isNull();
+        nodes.settle();
+        assertThat(counted(RepairCounts::repaired)).isEqualTo(3);
+    }
+
+    @Test
+    void aNewReplicaGetsWhatThereIsWhenNoOtherIsSound() throws IOException {
+        String fresh = nodes.follower();
+        nodes.nodes.keySet().forEach(node -> flip(node, 17));
+        replace(fresh);
+        Node back = nodes.nodes.get(fresh);
+        nodes.cluster.pollUntil(() -> !back.engine.streams().all().isEmpty(), 120 * SECOND);
+        assertThat(counted(RepairCounts::unmendable)).isEqualTo(1);
+        nodes.cluster.run(SECOND);
+        assertThat(back.host.repairCounts().damaged()).isPositive();
+        assertThat(unreadable(fresh)).containsExactly(17L);
+    }
+
+    @Test
+    void theOnlySoundReplicaStaysSoWhenItComesBackBehindTheLog() {
+        String sound = nodes.follower();
+        nodes.crash(sound, false);
+        publish(5);
+        checkpoint();
+        nodes.nodes.keySet().forEach(node -> flip(node, 17));
+        nodes.nodes.keySet().forEach(this::scrub);
+        nodes.cluster.pollUntil(() -> counted(RepairCounts::unmendable) == 1, 60 * SECOND);
+        nodes.restart(sound);
+        assertAllSound();
+    }
+
+    @Test
+    void aStreamMovesWholeOnceAnotherReplicaLeads() {
+        flip(nodes.awaitLeader().name, 17);
+        move(TestingNodes.OTHER);
+        assertThat(unreadable(nodes.stream("S").machine())).isEmpty();
+        assertThat(counted(RepairCounts::lost)).isZero();
+    }
+
+    @Test
+    void aStreamWithOneReplicaMovesWithoutTheMessagesItCannotReadAndCountsThem() {
+        move(Host.SOLO + ":n1");
+        checkpoint();
+        // The newest messages are read from memory as long as it runs.
+        nodes.crash("n1", false);
+        flip("n1", 17);
+        flip("n1", 200);
+        nodes.restart("n1");
+        move(TestingNodes.OTHER);
+        publish(1);
+        assertThat(unreadable(nodes.stream("S").machine())).containsExactly(17L, 200L);
+        assertThat(counted(RepairCounts::lost)).isEqualTo(2);
+    }
+
+    private void move(String group) {
+        nodes.move("S", group);
+        nodes.cluster.pollUntil(() -> !nodes.moving("S"), 60 * SECOND);
+        nodes.cluster.run(5 * SECOND);
+    }
+}
