@@ -201,44 +201,6 @@ class LeaderChangeTest {
     }
 
     @Test
-    void directGetsAreAnsweredByAnyReplica() {
-        nodes.create("S", "\"subjects\":[\"s.>\"],\"allow_direct\":true");
-        publish(0, 3);
-        nodes.settle();
-        String leader = nodes.awaitLeader().name;
-        Message got = nodes.request(SECOND, "$JS.API.DIRECT.GET.S.s.1", "");
-        assertThat(got.payload()).isEqualTo("v1");
-        nodes.crash(leader, false);
-        // Nobody leads yet, and reads go on.
-        assertThat(nodes.request(SECOND / 10, "$JS.API.DIRECT.GET.S.s.2", "").payload())
-                .isEqualTo("v2");
-    }
-
-    @Test
-    void aClientSeesWhatItWroteAtTheReplicaThatAcknowledgedIt() {
-        nodes.create("S", "\"subjects\":[\"s.>\"],\"allow_direct\":true");
-        String away = nodes.follower();
-        nodes.crash(away, false);
-        nodes.awaitLeader();
-        for (int i = 0; i < 30; i++) {
-            nodes.publish("s.1", "v" + i, "id" + i);
-            assertThat(nodes.request(5 * SECOND, "$JS.API.DIRECT.GET.S.s.1", "").payload())
-                    .isEqualTo("v" + i);
-        }
-    }
-
-    @Test
-    void aLinearizableGetSeesEverythingAcknowledged() {
-        nodes.create("S", "\"subjects\":[\"s.>\"],\"allow_direct\":true");
-        for (int i = 0; i < 30; i++) {
-            nodes.publish("s.1", "v" + i, "id" + i);
-            Message got =
-                    nodes.request(5 * SECOND, "$JS.API.DIRECT.GET.S.s.1", "", "Penstock-Consistency", "linearizable");
-            assertThat(got.payload()).isEqualTo("v" + i);
-        }
-    }
-
-    @Test
     void aStreamThatWasTakenAwayGoesEverywhere() {
         nodes.create("S", "\"subjects\":[\"s.>\"]");
         publish(0, 3);

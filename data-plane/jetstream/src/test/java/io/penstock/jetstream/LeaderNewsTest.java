@@ -105,9 +105,13 @@ class LeaderNewsTest {
 
     @Test
     void aLostQuorumIsToldAfterAWhileAndAgainAsLongAsItLasts() {
+        // On the simulated log only a leader notices that the others are gone.
+        String left = leader();
+        List<String> gone = cluster.members.keySet().stream()
+                .filter(name -> !name.equals(left))
+                .toList();
         heard.clear();
-        cluster.crash("n1", false);
-        cluster.crash("n2", false);
+        gone.forEach(name -> cluster.crash(name, false));
         cluster.nodes.run(15 * SECOND);
         assertThat(about(heard, "STREAM.QUORUM_LOST.S")).isEmpty();
         cluster.nodes.run(15 * SECOND);
@@ -121,13 +125,13 @@ class LeaderNewsTest {
         assertThat(told.get("type").asText()).isEqualTo(TYPE + "stream_quorum_lost");
         told.get("replicas")
                 .forEach(r -> assertThat(r.path("offline").asBoolean())
-                        .isEqualTo(!r.get("name").asText().equals("n3")));
+                        .isEqualTo(!r.get("name").asText().equals(left)));
         JsonNode consumer =
                 TestingNode.json(about(heard, "CONSUMER.QUORUM_LOST.S.c").getFirst());
         assertThat(names(consumer)).containsExactly("type", "id", "timestamp", "stream", "consumer", "replicas");
         assertThat(strangers).isEmpty();
 
-        cluster.restart("n1");
+        cluster.restart(gone.getFirst());
         cluster.nodes.runUntil(() -> !leader().isEmpty(), 60 * SECOND);
         heard.clear();
         cluster.nodes.run(60 * SECOND);

@@ -3,6 +3,7 @@ package io.penstock.jetstream;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.protocol.Subjects;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -64,6 +65,11 @@ final class TestingRouter {
         }
     }
 
+    /** Whether somebody on this very node listens to a subject. */
+    boolean subscribes(String node, String subject) {
+        return subs.stream().anyMatch(s -> s.node.equals(node) && Subjects.matches(s.pattern, subject));
+    }
+
     int subscriptions(String node) {
         return (int) subs.stream().filter(s -> s.node.equals(node)).count();
     }
@@ -101,7 +107,10 @@ final class TestingRouter {
         public boolean deliver(String route, String subject, String reply, byte[] headers, byte[] payload) {
             boolean any = false;
             Set<String> queues = new HashSet<>();
-            for (Sub sub : List.copyOf(subs)) {
+            List<Sub> candidates = new ArrayList<>(subs);
+            // As with the broker, members of a queue group on the sender's node come first.
+            candidates.sort(Comparator.comparing(sub -> !sub.queue.isEmpty() && !sub.node.equals(node)));
+            for (Sub sub : candidates) {
                 if (!reaches(node, sub.node)
                         || !Subjects.matches(sub.pattern, route)
                         || (!sub.queue.isEmpty() && !queues.add(sub.queue))) {

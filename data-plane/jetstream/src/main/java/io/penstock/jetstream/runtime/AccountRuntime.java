@@ -6,6 +6,7 @@ import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.BatchLimits;
 import io.penstock.jetstream.state.Headers;
+import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.Subjects;
 import java.util.ArrayList;
@@ -48,8 +49,8 @@ public final class AccountRuntime {
     private final String name;
     private final TreeMap<String, StreamRuntime> streams = new TreeMap<>();
 
-    /** In a cluster, the streams held here by name. */
-    private final TreeMap<String, Replica> held = new TreeMap<>();
+    /** In a cluster, the streams held here by name; one that moves may be here twice, the later one last. */
+    private final TreeMap<String, List<Replica>> held = new TreeMap<>();
 
     private final List<InternalSubscription> subscriptions = new ArrayList<>();
     private final ApiQueue queue;
@@ -106,7 +107,7 @@ public final class AccountRuntime {
                             : client.subscribe(prefix + ">", handler));
         }
         streams.values().forEach(StreamRuntime::serve);
-        held.values().forEach(Replica::configure);
+        configureHeld();
     }
 
     private void subscribe(String pattern, InternalClient.InternalHandler handler) {
@@ -129,7 +130,7 @@ public final class AccountRuntime {
     void disable() {
         streams.values().forEach(StreamRuntime::pause);
         unsubscribe();
-        held.values().forEach(Replica::configure);
+        configureHeld();
         client = null;
         limits = null;
     }
@@ -143,7 +144,7 @@ public final class AccountRuntime {
     void stop() {
         streams.values().forEach(StreamRuntime::shutdown);
         unsubscribe();
-        held.values().forEach(Replica::configure);
+        configureHeld();
     }
 
     /** Whether the account is enabled and this node serves it. */
@@ -166,11 +167,30 @@ public final class AccountRuntime {
     }
 
     void hold(Replica replica) {
-        held.put(replica.machine().config().name(), replica);
+        held.computeIfAbsent(replica.machine().config().name(), stream -> new ArrayList<>(1))
+                .add(replica);
     }
 
     void drop(Replica replica) {
-        held.remove(replica.machine().config().name(), replica);
+        held.computeIfPresent(replica.machine().config().name(), (stream, replicas) -> {
+            replicas.remove(replica);
+            return replicas.isEmpty() ? null : replicas;
+        });
+    }
+
+    private void configureHeld() {
+        held.values().forEach(replicas -> replicas.forEach(Replica::configure));
+    }
+
+    /** The replica of a stream that may be read here, or null; of two the one that is not fenced. */
+    private Replica readable(String streamName) {
+        Replica found = null;
+        for (Replica replica : held.getOrDefault(streamName, List.of())) {
+            if (replica.readable() && (found == null || replica.machine().phase() == Phase.SERVING)) {
+                found = replica;
+            }
+        }
+        return found;
     }
 
     // --- on the publishers' event loops -----------------------------------------------------------------------
@@ -373,13 +393,13 @@ public final class AccountRuntime {
         return streams.get(streamName);
     }
 
-    /** The engine of the stream of this name, led or held here; null when it is neither. */
+    /** The engine of the stream of this name, led here or held well enough to be shown; null when it is neither. */
     public Engine engineOf(String streamName) {
         StreamRuntime stream = streams.get(streamName);
         if (stream != null) {
             return stream.engine();
         }
-        Replica replica = held.get(streamName);
+        Replica replica = readable(streamName);
         return replica == null ? null : replica.engine();
     }
 
@@ -389,10 +409,7 @@ public final class AccountRuntime {
         if (stream != null) {
             return stream.machine();
         }
-        Replica replica = held.get(streamName);
-        boolean shown = replica != null
-                && replica.engine().current()
-                && replica.machine().failure() == null;
-        return shown ? replica.machine() : null;
+        Replica replica = readable(streamName);
+        return replica == null ? null : replica.machine();
     }
 }

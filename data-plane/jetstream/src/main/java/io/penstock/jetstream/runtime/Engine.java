@@ -42,6 +42,7 @@ public final class Engine implements ReplicatedLog.StateMachine, StreamSet.Liste
     private final Reconciler reconciler;
     private final Repairs repairs;
     private final Gate gate;
+    private final Freshness freshness;
 
     /** Whether other nodes have the same log. */
     private final boolean replicated;
@@ -64,9 +65,6 @@ public final class Engine implements ReplicatedLog.StateMachine, StreamSet.Liste
 
     /** Whether the log takes entries. */
     private boolean writable;
-
-    /** Whether what is held here is close enough to the leader's to be shown. */
-    private boolean current;
 
     private boolean stopped;
 
@@ -93,6 +91,7 @@ public final class Engine implements ReplicatedLog.StateMachine, StreamSet.Liste
         this.catchUp = new CatchUp(host.loop(), log);
         this.reconciler = new Reconciler(this);
         this.repairs = new Repairs(this);
+        this.freshness = new Freshness(this, () -> held.values().forEach(Replica::configure));
         this.gate = new Gate(this, parts.room());
         this.handOut = new HandOut(host.loop(), log, host::soon);
         this.progress = new Progress(host.loop(), host::soon);
@@ -265,7 +264,7 @@ public final class Engine implements ReplicatedLog.StateMachine, StreamSet.Liste
             }
             case FOLLOWER, LEARNER, STOPPED -> follow();
         }
-        setCurrent(role == ReplicatedLog.Role.LEADER || role == ReplicatedLog.Role.FOLLOWER);
+        freshness.roleChanged(role);
         host.roleChanged(this);
         repairs.roleChanged();
     }
@@ -323,13 +322,6 @@ public final class Engine implements ReplicatedLog.StateMachine, StreamSet.Liste
         led.clear();
         held.values().forEach(Replica::watch);
         runReleased();
-    }
-
-    private void setCurrent(boolean now) {
-        if (current != now) {
-            current = now;
-            held.values().forEach(Replica::configure);
-        }
     }
 
     @Override
@@ -470,7 +462,7 @@ public final class Engine implements ReplicatedLog.StateMachine, StreamSet.Liste
 
     /** Whether what is held here is close to the leader's. */
     boolean current() {
-        return current && !stopped;
+        return freshness.current() && !stopped;
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.runtime;
 
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
+import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.StreamEvents;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.Subjects;
@@ -46,9 +47,22 @@ final class Replica implements StreamEvents {
         configure();
     }
 
-    /** Takes direct gets, or no more: by configuration, role and the account's rights. */
+    @Override
+    public void phaseChanged() {
+        configure();
+    }
+
+    /** Whether what is held here is whole, and close to the leader's. */
+    boolean readable() {
+        return engine.current() && machine.failure() == null && machine.phase() != Phase.IMPORTING;
+    }
+
+    /**
+     * Takes direct gets, or no more: by configuration, state and the account's rights. A member of the queue group that
+     * cannot answer would fail all gets of this node's clients.
+     */
     void configure() {
-        boolean wanted = engine.current() && machine.config().allowDirect() && account.serving();
+        boolean wanted = readable() && machine.config().allowDirect() && account.serving();
         if (!wanted) {
             unsubscribe();
         } else if (subscriptions.isEmpty()) {

@@ -1,0 +1,206 @@
+package io.penstock.jetstream;
+
+import static io.penstock.jetstream.TestingNodes.GROUP;
+import static io.penstock.jetstream.TestingNodes.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.TestingNodes.Node;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Which replicas answer direct gets, and with how old a value. */
+class ReplicaReadsTest {
+    private static final String GET = "$JS.API.DIRECT.GET.S.s.1";
+
+    private final TestingNodes nodes = new TestingNodes(7);
+    private int written;
+
+    @BeforeEach
+    void fill() {
+        nodes.create("S", "\"subjects\":[\"s.>\"],\"allow_direct\":true");
+        write(3);
+        nodes.settle();
+        nodes.cluster.run(SECOND);
+    }
+
+    private void write(int values) {
+        for (int i = 0; i < values; i++) {
+            written++;
+            assertThat(nodes.publish("s.1", newest(), newest()).get("error")).isNull();
+        }
+    }
+
+    private String newest() {
+        return "v" + written;
+    }
+
+    /** The value a client of a node gets, or the status, or that nobody answered. */
+    private String get(String node, String... headers) {
+        Message got = nodes.requestAt(node, 5 * SECOND, GET, "", headers);
+        return got == null ? "no answer" : got.status() + got.payload();
+    }
+
+    private String linearizable(String node) {
+        return get(node, "Penstock-Consistency", "linearizable");
+    }
+
+    /** Whether the node's own replica takes direct gets. */
+    private boolean takesGets(String node) {
+        return nodes.router.subscribes(node, GET);
+    }
+
+    private void assertOnlyTheNewestUntilItTakesGets(String node) {
+        long end = nodes.cluster.now() + 10 * SECOND;
+        while (!takesGets(node)) {
+            assertThat(get(node)).isEqualTo(newest());
+            assertThat(nodes.cluster.now()).isLessThan(end);
+        }
+        assertThat(get(node)).isEqualTo(newest());
+    }
+
+    @Test
+    void everyReplicaAnswers() {
+        for (String node : nodes.nodes.keySet()) {
+            assertThat(takesGets(node)).isTrue();
+            assertThat(get(node)).isEqualTo(newest());
+        }
+    }
+
+    @Test
+    void readsGoOnThroughAnElection() {
+        nodes.crash(nodes.awaitLeader().name, false);
+        for (int i = 0; i < 300; i++) {
+            for (String node : nodes.nodes.keySet()) {
+                assertThat(takesGets(node)).isTrue();
+                assertThat(get(node)).isEqualTo(newest());
+            }
+            nodes.cluster.run(SECOND / 20);
+        }
+        assertThat(nodes.leader()).isNotNull();
+    }
+
+    @Test
+    void theLastReplicaAnswersWithWhatItKnowsButNotLinearizably() {
+        String last = nodes.awaitLeader().name;
+        nodes.crash(nodes.follower(), false);
+        nodes.crash(nodes.follower(), false);
+        nodes.cluster.run(60 * SECOND);
+        assertThat(nodes.leader()).isNull();
+        assertThat(get(last)).isEqualTo(newest());
+        assertThat(linearizable(last)).isEqualTo("503 No Leader");
+    }
+
+    @Test
+    void aReplicaThatIsCutOffShowsOldValuesToItsOwnClientsAloneAndNeverLinearizably() {
+        String alone = nodes.awaitLeader().name;
+        String other = nodes.follower();
+        String old = newest();
+        nodes.isolate(alone);
+        assertThat(linearizable(alone)).isEqualTo("503 No Leader");
+        write(200);
+        nodes.cluster.run(60 * SECOND);
+        assertThat(get(alone)).isEqualTo(old);
+        assertThat(linearizable(alone)).isEqualTo("503 No Leader");
+        assertThat(linearizable(other)).isEqualTo(newest());
+
+        nodes.heal();
+        nodes.cluster.runUntil(() -> !nodes.nodes.get(alone).log.leader().isEmpty(), 10 * SECOND);
+        nodes.cluster.run(SECOND / 1000);
+        assertOnlyTheNewestUntilItTakesGets(alone);
+    }
+
+    @Test
+    void aReplicaThatReachesTheOthersAndFindsNoLeaderLeavesTheGetsToThem() {
+        Node deaf = nodes.awaitLeader();
+        nodes.isolate(deaf.name);
+        write(5);
+        nodes.cluster.runUntil(() -> !deaf.engine.leading(), 20 * SECOND);
+        nodes.heal();
+        nodes.cluster.deafen(deaf.name, GROUP);
+        nodes.cluster.run(13 * SECOND);
+        assertThat(deaf.log.leader()).isEmpty();
+        assertThat(get(deaf.name)).isEqualTo(newest());
+    }
+
+    @Test
+    void aReplicaThatComesBackAnswersOnlyOnceItHasCaughtUp() {
+        String away = nodes.follower();
+        nodes.crash(away, false);
+        write(200);
+        nodes.cluster.deafen(away, GROUP);
+        nodes.restart(away);
+        nodes.cluster.run(SECOND);
+        assertThat(get(away)).isEqualTo(newest());
+        nodes.heal();
+        assertOnlyTheNewestUntilItTakesGets(away);
+    }
+
+    @Test
+    void aReplicaThatFallsBehindLeavesTheGetsToTheOthers() {
+        String slow = nodes.follower();
+        nodes.cluster.deafen(slow, GROUP);
+        write(5);
+        nodes.cluster.run(13 * SECOND);
+        assertThat(get(slow)).isEqualTo(newest());
+        nodes.heal();
+        assertOnlyTheNewestUntilItTakesGets(slow);
+    }
+
+    @Test
+    void aReplicaThatIsRepairedLeavesTheGetsToTheOthers() {
+        Node follower = nodes.nodes.get(nodes.follower());
+        long id = nodes.stream("S").machine().id();
+        follower.engine.damaged(id, "as a test wants it");
+        nodes.cluster.runUntil(() -> follower.engine.streams().repairing(id), SECOND);
+        assertOnlyTheNewestUntilItTakesGets(follower.name);
+        assertThat(follower.host.repairCounts().repaired()).isEqualTo(1);
+    }
+
+    @Test
+    void aCopyThatIsOnItsWayToAnotherGroupIsNotRead() {
+        for (int i = 0; i < 20; i++) {
+            nodes.publish("s.2", "x".repeat(100_000), "large" + i);
+        }
+        write(1);
+        nodes.settle();
+        nodes.move("S", TestingNodes.OTHER);
+        long end = nodes.cluster.now() + 10 * SECOND;
+        while (nodes.cluster.now() < end) {
+            nodes.nodes.keySet().forEach(node -> assertThat(get(node)).isEqualTo(newest()));
+            nodes.cluster.run(nodes.moving("S") ? SECOND / 1000 : SECOND / 10);
+        }
+        assertThat(nodes.group("S")).isEqualTo(TestingNodes.OTHER);
+    }
+
+    @Test
+    void aClientSeesWhatItWroteAtTheReplicaThatAcknowledgedIt() {
+        nodes.crash(nodes.follower(), false);
+        String follower = nodes.follower();
+        for (int i = 0; i < 30; i++) {
+            write(1);
+            assertThat(get(follower)).isEqualTo(newest());
+        }
+    }
+
+    @Test
+    void aLinearizableGetSeesEverythingAcknowledged() {
+        for (int i = 0; i < 30; i++) {
+            write(1);
+            assertThat(linearizable("n" + (1 + i % 3))).isEqualTo(newest());
+        }
+    }
+
+    @Test
+    void aLinearizableGetAtAReplicaThatLagsWaitsForItOrFails() {
+        String slow = nodes.follower();
+        String old = newest();
+        nodes.cluster.deafen(slow, GROUP);
+        write(5);
+        assertThat(get(slow)).isEqualTo(old);
+        assertThat(linearizable(slow)).isEqualTo("503 No Leader");
+        nodes.cluster.loop(slow).schedule(SECOND, nodes::heal);
+        assertThat(takesGets(slow)).isTrue();
+        assertThat(linearizable(slow)).isEqualTo(newest());
+    }
+}
