@@ -5,13 +5,18 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.nats.client.Connection;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.Collection;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.awaitility.Awaitility;
@@ -23,6 +28,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Three node processes in three zones, made by configuration files alone, and the real command-line client. One cluster for
@@ -68,6 +75,10 @@ class ReplicatedStreamsWireTest {
         create("L");
         nodes.awaitShown(0, List.of("\"name\": \"C1\"", "\"raft_group\": \"S-R3F-"), "stream", "info", "L", "--json");
         nodes.awaitAcknowledged("three take it", 0, "L.1", "one");
+        Awaitility.await("the last replica has it")
+                .atMost(TestingNodes.PATIENCE)
+                .until(() -> nodes.node(2).get("healthz?account=A&stream=L").statusCode() == 200
+                        && directGet(2, "L", "").equals("one"));
         nodes.kill(0);
         nodes.kill(1);
         Awaitility.await("no leader")
@@ -79,6 +90,8 @@ class ReplicatedStreamsWireTest {
                     .contains("10008")
                     .doesNotContain("raft_group");
         }
+        assertThat(directGet(2, "L", "")).isEqualTo("one");
+        assertThat(directGet(2, "L", "linearizable")).isEqualTo("NATS/1.0 503 No Leader");
         assertThat(staleList(2, "a")).contains("\"name\":\"L\"");
         assertThat(staleList(2, "b")).contains("\"total\":0").doesNotContain("raft_group");
         nodes.assertRefused(Duration.ofSeconds(2), "L.1", 2);
@@ -94,6 +107,28 @@ class ReplicatedStreamsWireTest {
         nodes.start(1);
         nodes.awaitWhole(2, "L", 3);
         nodes.awaitShown(0, List.of("one"), "stream", "get", "L", "1");
+    }
+
+    /** The nodes let clients without a name in as user {@code a}. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "SUB > 1\r\n",
+                "RS+ A >\r\n",
+                "RMSG A L.1 1\r\nx\r\n",
+                "CONNECT {\"name\":\"X\",\"cluster\":\"C1\"}\r\nRS+ A >\r\n",
+                "CONNECT {\"name\":\"X\",\"cluster\":\"C1\",\"user\":\"a\",\"pass\":\"a\"}\r\nRS+ A >\r\n"
+            })
+    void theUserForClientsWithoutANameOpensNothingOnTheClusterPort(String first) throws IOException {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), nodes.routePort(0))) {
+            socket.setSoTimeout((int) TestingNodes.PATIENCE.toMillis());
+            socket.getOutputStream().write((first + "PING\r\n").getBytes(StandardCharsets.US_ASCII));
+            String heard = new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+            assertThat(heard.lines().filter(line -> !line.startsWith("INFO ")))
+                    .singleElement()
+                    .asString()
+                    .startsWith("-ERR ");
+        }
     }
 
     @Test
@@ -215,6 +250,56 @@ class ReplicatedStreamsWireTest {
             }
         }
         nodes.awaitShown(leader, List.of("new"), "stream", "get", "P", "--last-for=P.1");
+    }
+
+    /** One restart for both, since it takes seconds. */
+    @Test
+    void aFollowerRestartsWithoutNoRespondersAndObjectsPutMeanwhileStayApart() throws Exception {
+        create("F");
+        nodes.succeed(0, "object", "add", "O", "--replicas=3");
+        nodes.awaitWhole(0, "OBJ_O", 3);
+        int leader = Integer.parseInt(nodes.awaitLeader(0, "F").substring(1));
+        int follower = (leader + 1) % 3;
+        int other = (leader + 2) % 3;
+        String group = nodes.info(other, "F").at("/cluster/raft_group").asText("none");
+        int logged = nodes.node(leader).log().length();
+        try (TestingLoad load = new TestingLoad()) {
+            load.publish(nodes.node(other), "F.1");
+            for (int i = 0; i < 8; i++) {
+                load.put(nodes.node(i % 3), "O", "client" + i, 3);
+            }
+            nodes.node(follower).terminate();
+            assertThat(nodes.node(follower).awaitExit()).isZero();
+            nodes.start(follower);
+            nodes.awaitWhole(other, "F", 3);
+            nodes.awaitWhole(other, "OBJ_O", 3);
+            load.finish();
+            assertReadBack(follower, "O", load.objects);
+            assumeThat(nodes.node(leader).log().substring(logged))
+                    .as("nobody wanted another leader meanwhile")
+                    .doesNotContain(group + ": this node leads no more");
+            assertThat(load.answers).isNotEmpty().allMatch(answer -> answer.contains("\"seq\""));
+        }
+    }
+
+    private static void assertReadBack(int node, String bucket, Collection<String> names) throws Exception {
+        Connection connection = TestingLoad.connect(nodes.node(node));
+        try {
+            for (String name : names) {
+                Awaitility.await(name)
+                        .pollDelay(Duration.ZERO)
+                        .atMost(TestingNodes.PATIENCE)
+                        .ignoreExceptionsInstanceOf(IOException.class)
+                        .until(() -> {
+                            ByteArrayOutputStream read = new ByteArrayOutputStream();
+                            TestingLoad.store(connection, bucket).get(name, read);
+                            assertThat(read.toByteArray()).isEqualTo(TestingLoad.content(name));
+                            return true;
+                        });
+            }
+        } finally {
+            connection.close();
+        }
     }
 
     private static int linksLost(int node, int to) {
@@ -354,6 +439,23 @@ class ReplicatedStreamsWireTest {
                                 .split("\"status\":\"ok\"", -1)
                                 .length
                         == 4);
+    }
+
+    /** The last value of a stream's subject 1, or the status. */
+    private static String directGet(int node, String stream, String consistency) throws IOException {
+        String headers = "NATS/1.0\r\nPenstock-Consistency: " + consistency + "\r\n\r\n";
+        try (TestingNode.Client client = nodes.node(node).connect(USER)) {
+            client.send("SUB got 1\r\nHPUB $JS.API.DIRECT.GET.%s.%s.1 got %d %d\r\n%s\r\n"
+                    .formatted(stream, stream, headers.length(), headers.length(), headers));
+            String line = client.await("NATS/1.0");
+            if (!line.equals("NATS/1.0")) {
+                return line;
+            }
+            while (!line.isEmpty()) {
+                line = client.await("");
+            }
+            return client.await("");
+        }
     }
 
     private String staleList(int node, String user) throws IOException {

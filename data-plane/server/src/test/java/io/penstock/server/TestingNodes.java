@@ -143,6 +143,10 @@ final class TestingNodes implements AutoCloseable {
         return nodes[node];
     }
 
+    int routePort(int node) {
+        return routes.get(node);
+    }
+
     Path home(int node) {
         return directory.resolve("n" + node);
     }

@@ -24,12 +24,15 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Accounts and the system account of several nodes. */
 class ClusterAccountsTest {
@@ -160,6 +163,39 @@ class ClusterAccountsTest {
         awaitMesh();
         awaitFile(two, false);
         awaitFile(one, false);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRevokedUserIsClosedOnEveryNodeAndStaysOutAfterARestart(boolean everybody) throws Exception {
+        TestingBroker one = node("n1");
+        node("n2", one);
+        TestingBroker three = node("n3", one);
+        awaitMesh();
+        TestingWire system = system(one);
+        system.request("$SYS.REQ.CLAIMS.UPDATE", operator.sign(acme().build(), now() - 100));
+        List<TestingWire> live = new ArrayList<>();
+        for (TestingBroker node : nodes) {
+            awaitFile(node, true);
+            live.add(connect(node));
+            live.getLast().flush();
+        }
+        Map<String, Long> revoked = Map.of(everybody ? "*" : user.publicKey(), now() + 3600);
+        system.publish(
+                "$SYS.REQ.CLAIMS.UPDATE",
+                "answers",
+                operator.sign(acme().revocations(revoked).build()));
+        for (TestingWire wire : live) {
+            assertThat(wire.next()).isEqualTo("-ERR 'User Authentication Revoked'");
+            assertThat(wire.isClosed()).isTrue();
+        }
+        nodes.remove(three);
+        three.close();
+        // Alone: what it knows is from its own disk.
+        node("n3");
+        for (TestingBroker node : nodes) {
+            assertThat(connect(node).next()).isEqualTo("-ERR 'Authorization Violation'");
+        }
     }
 
     private AccountClaimsBuilder limited(long connections) {
