@@ -1,23 +1,34 @@
 package io.penstock.chaos;
 
-import io.nats.client.Message;
+import io.penstock.chaos.check.GapAim;
+import io.penstock.chaos.check.Violations;
 import io.penstock.chaos.fault.Fault;
 import io.penstock.chaos.fault.Scene;
 import io.penstock.chaos.host.ChaosCluster;
 import io.penstock.chaos.host.Client;
-import io.penstock.chaos.workload.Violations;
+import io.penstock.chaos.host.Terms;
+import io.penstock.chaos.workload.FullAccount;
+import io.penstock.chaos.workload.Neighbour;
 import io.penstock.chaos.workload.Workload;
-import java.nio.charset.StandardCharsets;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 
 /** Start, quiet time, faults, healing, check. */
 final class ChaosRun {
     private static final Duration START = Duration.ofMinutes(1);
     private static final Duration HEALTHY = Duration.ofMinutes(1);
     private static final Duration WRITES = Duration.ofSeconds(30);
+
+    /** The end of the quiet time, in which messages gather that nobody consumes. */
+    private static final Duration UNREAD = Duration.ofSeconds(1);
 
     private final Path executable;
     private final Path folder;
@@ -50,57 +61,93 @@ final class ChaosRun {
                         "the cluster is not healthy after " + START.toSeconds() + " s; the logs are in " + folder);
             }
             Workload workload = kind.create(cluster, random, violations);
-            prepare(workload::prepare);
-            AtomicLong foreign = new AtomicLong();
-            try (Client other = cluster.connect("other");
-                    Client client = cluster.connect("app")) {
-                other.nats()
-                        .createDispatcher(message -> foreign.addAndGet(strange(message)))
-                        .subscribe(">");
+            Neighbour neighbour = new Neighbour(cluster, workload, violations);
+            FullAccount full = new FullAccount(cluster, violations);
+            prepareTogether(List.of(workload::prepare, neighbour::prepare, full::prepare));
+            try (Terms terms = new Terms(cluster)) {
+                neighbour.start();
+                full.start();
                 workload.start();
                 workload.gap().restart();
                 sleep(quiet);
-                int strikes = fault.strike(new Scene(
-                        cluster, random, client.nats(), workload.stream(), System.nanoTime() + faults.toNanos()));
-                cluster.heal();
-                Duration recovery = cluster.awaitHealthy(HEALTHY);
-                if (recovery == null) {
-                    violations.add(
-                            "I13",
-                            "not every node is healthy %d s after the last fault".formatted(HEALTHY.toSeconds()));
-                }
-                long acks = workload.gap().acks();
-                if (ChaosCluster.await(WRITES, () -> workload.gap().acks() > acks) == null) {
-                    violations.add("I13", "no write was acknowledged within %d s".formatted(WRITES.toSeconds()));
-                }
-                sleep(quiet);
+                int strikes = strike(fault, cluster, random, workload, violations);
+                Duration recovery = recover(cluster, workload, violations);
+                sleep(quiet.minus(UNREAD));
+                workload.pauseReading();
+                sleep(UNREAD);
                 long gap = workload.gap().longestNanos() / 1_000_000;
-                workload.stopWriting();
-                check(workload, violations);
-                if (foreign.get() > 0) {
-                    violations.add("I12", "another account saw %d messages".formatted(foreign.get()));
+                if (fault.losesOneNode()) {
+                    GapAim.ONE_NODE_LOST.check(gap, violations);
                 }
+                workload.stopWriting();
+                neighbour.stop();
+                full.stop();
+                // The neighbours first: the workload's check makes other nodes lead.
+                check(neighbour::check, violations);
+                check(full::check, violations);
+                check(workload::check, violations);
+                terms.check(violations);
+                cluster.checkCrashes(violations);
                 return new RunReport(
                         kind.name(),
-                        fault.name(),
+                        fault,
                         seed,
                         strikes,
                         workload.acked(),
                         gap,
                         recovery == null ? -1 : recovery.toMillis(),
+                        violations.passed(),
                         violations.count(),
-                        violations.list());
+                        violations.list(),
+                        violations.misses());
             }
         }
     }
 
-    /** Makes streams. */
-    interface Preparation {
+    /** A fault that cannot prove itself fails this run, which is checked all the same; the next runs go on. */
+    private int strike(Fault fault, ChaosCluster cluster, Random random, Workload workload, Violations violations)
+            throws InterruptedException {
+        try (Client client = cluster.connect("app")) {
+            long end = System.nanoTime() + faults.toNanos();
+            return fault.strike(new Scene(cluster, random, client.nats(), workload.stream(), violations, end));
+        } catch (IOException | IllegalStateException e) {
+            violations.add("proof", fault + ": " + e.getMessage());
+            return 0;
+        }
+    }
+
+    /** Heals; the time until all nodes were healthy, null when they were not. */
+    private static Duration recover(ChaosCluster cluster, Workload workload, Violations violations) {
+        cluster.heal();
+        Duration recovery = cluster.awaitHealthy(HEALTHY);
+        if (recovery == null) {
+            violations.stuck("not every node is healthy %d s after the last fault".formatted(HEALTHY.toSeconds()));
+        }
+        long acks = workload.gap().acks();
+        if (ChaosCluster.await(WRITES, () -> workload.gap().acks() > acks) == null) {
+            violations.stuck("no write was acknowledged within %d s".formatted(WRITES.toSeconds()));
+        }
+        return recovery;
+    }
+
+    /** Something that asks the cluster. */
+    interface Step {
         void run() throws Exception;
     }
 
+    /** Side by side: the first stream of a fresh process takes seconds on a busy machine. */
+    private static void prepareTogether(List<Step> preparations) throws InterruptedException, ExecutionException {
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            List<Future<?>> all = new ArrayList<>();
+            preparations.forEach(preparation -> all.add(threads.submit(() -> prepare(preparation))));
+            for (Future<?> one : all) {
+                one.get();
+            }
+        }
+    }
+
     /** A cluster that has just formed may not take a stream at once. */
-    static void prepare(Preparation preparation) throws InterruptedException {
+    static void prepare(Step preparation) {
         Exception[] last = new Exception[1];
         Duration ready = ChaosCluster.await(START, () -> {
             try {
@@ -117,20 +164,14 @@ final class ChaosRun {
     }
 
     /** A stream that cannot be read back is a finding as well. */
-    private static void check(Workload workload, Violations violations) throws InterruptedException {
+    private static void check(Step check, Violations violations) throws InterruptedException {
         try {
-            workload.check();
+            check.run();
         } catch (InterruptedException e) {
             throw e;
         } catch (Exception e) {
-            violations.add("I13", "what is stored cannot be read back: " + e);
+            violations.stuck("what is stored cannot be read back: " + e);
         }
-    }
-
-    /** What the server tells an account of its own streams is not strange, and it has none. */
-    private static int strange(Message message) {
-        String subject = message.getSubject();
-        return subject.startsWith("_INBOX.") || new String(message.getData(), StandardCharsets.UTF_8).isEmpty() ? 0 : 1;
     }
 
     static void sleep(Duration time) {

@@ -2,8 +2,11 @@ package io.penstock.chaos;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
+import io.penstock.chaos.check.GapAim;
 import io.penstock.chaos.fault.Fault;
+import io.penstock.chaos.host.Folders;
 import io.penstock.chaos.workload.Workload;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,7 +27,8 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         description =
                 "Workloads under faults on three nodes with networks and disks of their own. Needs root. Ends with 1"
-                        + " when an invariant was violated.")
+                        + " when an invariant was violated, a node crashed, a fault was not proved or the cluster did"
+                        + " not recover. Gaps that are too long are told apart and fail no run.")
 final class ClusterCommand implements Callable<Integer> {
     @Mixin
     private Place place;
@@ -85,22 +90,49 @@ final class ClusterCommand implements Callable<Integer> {
                         place.server(), folder, place.jetStream(), Duration.ofSeconds(5), Duration.ofSeconds(seconds))
                 .run(cell.workload(), cell.fault(), runSeed);
         System.out.println(result.line());
-        result.violations().stream().limit(10).forEach(violation -> System.out.println("    " + violation));
-        if (result.passed()) {
-            place.remove(folder);
+        result.violations().forEach(violation -> System.out.println("    " + violation));
+        result.misses().forEach(miss -> System.out.println("    " + miss));
+        if (result.passed() && result.misses().isEmpty()) {
+            Folders.remove(folder);
+        } else if (result.passed()) {
+            removeDisks(folder);
+            System.out.println("    logs: " + folder);
         } else {
             System.out.println("    logs and stores: " + folder);
         }
         return result;
     }
 
+    /** A miss is explained by the logs. */
+    private static void removeDisks(Path folder) throws IOException {
+        try (Stream<Path> nodes = Files.list(folder)) {
+            for (Path node : nodes.toList()) {
+                Files.deleteIfExists(node.resolve("disk.img"));
+            }
+        }
+    }
+
     private static void summary(List<RunReport> reports) {
-        long[] gaps =
-                reports.stream().mapToLong(RunReport::longestGapMillis).sorted().toArray();
-        long acked = reports.stream().mapToLong(RunReport::acked).sum();
-        long violated = reports.stream().filter(result -> !result.passed()).count();
+        List<Long> gaps = reports.stream().map(RunReport::longestGapMillis).toList();
         System.out.printf(
-                "%d runs, %d operations acknowledged, longest gap p50 %d ms, max %d ms, %d runs with violations%n",
-                reports.size(), acked, gaps[gaps.length / 2], gaps[gaps.length - 1], violated);
+                "%d runs, %d operations acknowledged, %d strikes, longest gap p50 %d ms, max %d ms%n",
+                reports.size(),
+                reports.stream().mapToLong(RunReport::acked).sum(),
+                reports.stream().mapToInt(RunReport::strikes).sum(),
+                GapAim.median(gaps),
+                Collections.max(gaps));
+        List<Long> judged = reports.stream()
+                .filter(run -> run.fault().losesOneNode())
+                .map(RunReport::longestGapMillis)
+                .toList();
+        if (!judged.isEmpty()) {
+            System.out.printf(
+                    "longest gap of the %d runs that lose one node: %s%n",
+                    judged.size(), GapAim.ONE_NODE_LOST.verdict(judged));
+        }
+        System.out.printf(
+                "%d runs with violations, %d with misses of I13%n",
+                reports.stream().filter(run -> run.violationCount() > 0).count(),
+                reports.stream().filter(run -> !run.misses().isEmpty()).count());
     }
 }

@@ -1,11 +1,12 @@
 package io.penstock.chaos;
 
 import io.nats.client.Connection;
+import io.penstock.chaos.check.GapAim;
+import io.penstock.chaos.check.Violations;
 import io.penstock.chaos.fault.Leaders;
 import io.penstock.chaos.host.ChaosCluster;
 import io.penstock.chaos.host.ChaosNode;
 import io.penstock.chaos.host.Client;
-import io.penstock.chaos.workload.Violations;
 import io.penstock.chaos.workload.Workload;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,8 +27,12 @@ import picocli.CommandLine.Option;
         mixinStandardHelpOptions = true,
         description =
                 "Longest gap between acknowledgements of synchronous publishers when the stream's leader is killed,"
-                        + " and when its host is cut off. Needs root.")
+                        + " and when its host is cut off. Ends with 1 when an invariant was violated, with 3 when"
+                        + " an aim for the gap was missed. Needs root.")
 final class FailoverCommand implements Callable<Integer> {
+    /** Not 2, which says that the command line is wrong. */
+    private static final int MISSED = 3;
+
     @Mixin
     private Place place;
 
@@ -46,11 +51,14 @@ final class FailoverCommand implements Callable<Integer> {
             Workload workload = Workload.Kind.W1.create(cluster, new Random(1), violations);
             ChaosRun.prepare(workload::prepare);
             workload.start();
+            boolean met;
             try (Client app = cluster.connect("app")) {
                 Connection client = app.nats();
-                measure("SIGKILL of the leader", cluster, client, workload, ChaosNode::kill);
-                measure(
+                met = measure(
+                        "SIGKILL of the leader", GapAim.LEADER_KILLED, cluster, client, workload, ChaosNode::kill);
+                met &= measure(
                         "leader's host cut off",
+                        GapAim.LEADER_CUT_OFF,
                         cluster,
                         client,
                         workload,
@@ -58,14 +66,25 @@ final class FailoverCommand implements Callable<Integer> {
             }
             workload.stopWriting();
             workload.check();
+            cluster.checkCrashes(violations);
             violations.list().forEach(System.out::println);
+            violations.misses().forEach(System.out::println);
             System.out.printf("%d acknowledged, %d violations%n", workload.acked(), violations.count());
-            return violations.count() == 0 ? 0 : 1;
+            if (!violations.passed()) {
+                return 1;
+            }
+            return met ? 0 : MISSED;
         }
     }
 
-    private void measure(
-            String name, ChaosCluster cluster, Connection client, Workload workload, Consumer<ChaosNode> loss) {
+    /** Whether the aim is met for every single publisher. */
+    private boolean measure(
+            String name,
+            GapAim aim,
+            ChaosCluster cluster,
+            Connection client,
+            Workload workload,
+            Consumer<ChaosNode> loss) {
         List<Long> gaps = new ArrayList<>();
         List<Long> ofOne = new ArrayList<>();
         for (int time = 0; time < times; time++) {
@@ -81,6 +100,8 @@ final class FailoverCommand implements Callable<Integer> {
         }
         report(name + ", anybody answered", gaps);
         report(name + ", of one publisher", ofOne);
+        System.out.println(name + ": " + aim.verdict(ofOne));
+        return aim.isMet(ofOne);
     }
 
     private static void report(String name, List<Long> gaps) {

@@ -3,9 +3,6 @@ package io.penstock.chaos;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.List;
-import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /** Which server, and where its nodes keep their things. */
@@ -36,15 +33,5 @@ final class Place {
             work = Files.createTempDirectory("penstock-chaos-");
         }
         return Files.createDirectories(work.resolve(name));
-    }
-
-    void remove(Path folder) throws IOException {
-        List<Path> paths;
-        try (Stream<Path> all = Files.walk(folder)) {
-            paths = all.sorted(Comparator.reverseOrder()).toList();
-        }
-        for (Path path : paths) {
-            Files.delete(path);
-        }
     }
 }

@@ -1,12 +1,12 @@
 package io.penstock.chaos;
 
+import io.penstock.chaos.check.Violations;
 import io.penstock.chaos.fault.Leaders;
 import io.penstock.chaos.host.ChaosCluster;
 import io.penstock.chaos.host.ChaosNode;
 import io.penstock.chaos.host.Client;
 import io.penstock.chaos.workload.Operations;
 import io.penstock.chaos.workload.ServiceWorkload;
-import io.penstock.chaos.workload.Violations;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -64,10 +64,12 @@ final class RollingCommand implements Callable<Integer> {
             workload.operations().stream().map(Operations::line).forEach(System.out::println);
             workload.stopWriting();
             workload.check();
+            cluster.checkCrashes(violations);
             violations.list().forEach(System.out::println);
+            violations.misses().forEach(System.out::println);
             System.out.printf(
                     "%d restarts, %d violations%n", rounds * cluster.nodes().size(), violations.count());
-            return violations.count() == 0 ? 0 : 1;
+            return violations.passed() ? 0 : 1;
         }
     }
 
@@ -85,10 +87,8 @@ final class RollingCommand implements Callable<Integer> {
         Duration healthy = cluster.awaitHealthy(WHOLE);
         Duration current = ChaosCluster.await(WHOLE, () -> Leaders.isWhole(watcher.nats(), workload.stream(), 3));
         if (healthy == null || current == null) {
-            violations.add(
-                    "I13",
-                    "%s is not %s %d s after its restart"
-                            .formatted(node.name(), healthy == null ? "healthy" : "current", WHOLE.toSeconds()));
+            violations.stuck("%s is not %s %d s after its restart"
+                    .formatted(node.name(), healthy == null ? "healthy" : "current", WHOLE.toSeconds()));
         }
         System.out.printf(
                 "%s%s: stopped in %d ms, healthy after %s ms, all current after %d ms%n",

@@ -26,8 +26,13 @@ public enum Fault {
     F12,
     /** Wall clocks set wrong by up to an hour, on one node or on all. */
     F13,
-    /** Leaders asked to step down, replicas taken out, streams scaled down and up. */
+    /** A node removed and brought back empty, leaders asked to step down, a stream scaled down, moved and scaled up. */
     F14;
+
+    /** Whether it takes one node away and leaves the other two alone: then the gap between acknowledgements has an aim. */
+    public boolean losesOneNode() {
+        return this == F1 || this == F3 || this == F4 || this == F10;
+    }
 
     /**
      * Breaks and mends until the scene is over. The cluster may be left broken; whoever called heals it.

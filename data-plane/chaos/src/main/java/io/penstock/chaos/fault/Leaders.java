@@ -1,11 +1,11 @@
 package io.penstock.chaos.fault;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.nats.client.Connection;
-import io.nats.client.JetStreamApiException;
-import io.nats.client.JetStreamOptions;
-import io.nats.client.api.ClusterInfo;
-import java.io.IOException;
+import io.penstock.chaos.host.Api;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Who leads. */
 public final class Leaders {
@@ -13,29 +13,31 @@ public final class Leaders {
 
     /** Whether a stream has a leader and so many replicas, all of them current. */
     public static boolean isWhole(Connection client, String stream, int replicas) {
-        ClusterInfo cluster = cluster(client, stream);
-        return cluster != null
-                && cluster.getLeader() != null
-                && cluster.getReplicas() != null
-                && cluster.getReplicas().size() == replicas - 1
-                && cluster.getReplicas().stream().allMatch(replica -> replica.isCurrent() && !replica.isOffline());
+        return settled(info(client, stream)).size() == replicas;
     }
 
     /** Name of a stream's leader, empty when nobody says. */
     public static String of(Connection client, String stream) {
-        ClusterInfo cluster = cluster(client, stream);
-        return cluster == null || cluster.getLeader() == null ? "" : cluster.getLeader();
+        return info(client, stream).at("/cluster/leader").asText();
     }
 
-    private static ClusterInfo cluster(Connection client, String stream) {
-        try {
-            return client.jetStreamManagement(JetStreamOptions.builder()
-                            .requestTimeout(Duration.ofSeconds(1))
-                            .build())
-                    .getStreamInfo(stream)
-                    .getClusterInfo();
-        } catch (IOException | JetStreamApiException | IllegalStateException e) {
-            return null;
+    /** The nodes of a stream by its info, the leader first; none while it has no leader, moves, or a replica is behind. */
+    static List<String> settled(JsonNode info) {
+        JsonNode cluster = info.path("cluster");
+        if (cluster.path("leader").asText().isEmpty() || cluster.has("desired")) {
+            return List.of();
         }
+        List<String> nodes = new ArrayList<>(List.of(cluster.path("leader").asText()));
+        for (JsonNode replica : cluster.path("replicas")) {
+            if (!replica.path("current").asBoolean() || replica.path("offline").asBoolean()) {
+                return List.of();
+            }
+            nodes.add(replica.path("name").asText());
+        }
+        return nodes;
+    }
+
+    static JsonNode info(Connection client, String stream) {
+        return Api.ask(client, "STREAM.INFO." + stream, "", Duration.ofSeconds(1));
     }
 }

@@ -1,6 +1,7 @@
 package io.penstock.chaos.fault;
 
 import io.nats.client.Connection;
+import io.penstock.chaos.check.Violations;
 import io.penstock.chaos.host.ChaosCluster;
 import io.penstock.chaos.host.ChaosNode;
 import java.time.Duration;
@@ -13,9 +14,11 @@ import java.util.concurrent.locks.LockSupport;
  *
  * @param random decides who is hit and when
  * @param stream the stream under load
+ * @param violations for what a fault checks by itself
  * @param endNanos when faults end, on {@link System#nanoTime}
  */
-public record Scene(ChaosCluster cluster, Random random, Connection client, String stream, long endNanos) {
+public record Scene(
+        ChaosCluster cluster, Random random, Connection client, String stream, Violations violations, long endNanos) {
     /** A node picked at random. */
     ChaosNode anyNode() {
         List<ChaosNode> nodes = cluster.nodes();
@@ -35,6 +38,11 @@ public record Scene(ChaosCluster cluster, Random random, Connection client, Stri
 
     boolean over() {
         return System.nanoTime() >= endNanos;
+    }
+
+    /** Until the faults end; negative afterwards. */
+    Duration left() {
+        return Duration.ofNanos(endNanos - System.nanoTime());
     }
 
     /** Waits a time between the two, at most to the end of the faults. */

@@ -3,6 +3,7 @@ package io.penstock.chaos.host;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.Options;
+import io.penstock.chaos.check.Violations;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -61,6 +62,11 @@ public final class ChaosCluster implements AutoCloseable {
                 node.start();
             }
         }
+    }
+
+    /** A node that ended though the rig did not end it is a violation, whether it was started again or not. */
+    public void checkCrashes(Violations violations) {
+        nodes.forEach(node -> node.crashes().forEach(crash -> violations.add("crash", crash)));
     }
 
     /** Waits until all nodes call themselves healthy; the time it took, or null when the limit passed. */

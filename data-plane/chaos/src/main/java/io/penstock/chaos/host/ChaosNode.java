@@ -12,10 +12,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /** One server process with a network and a disk of its own. */
 public final class ChaosNode implements AutoCloseable {
+    /** Bytes in files that the account {@code SMALL} may have, each replica counted. It may have one stream. */
+    public static final int SMALL_ACCOUNT_BYTES = 30_000;
+
     private static final HttpClient HTTP =
             HttpClient.newBuilder().connectTimeout(Duration.ofSeconds(1)).build();
 
@@ -25,10 +27,11 @@ public final class ChaosNode implements AutoCloseable {
     private final Network network;
     private final PowerLossDisk disk;
     private final WallClock clock;
-    private Process process;
+    private final NodeProcess process;
 
     ChaosNode(int number, int nodes, Path folder, Path executable, Network network, String extra) {
         this.number = number;
+        this.process = new NodeProcess(name());
         this.folder = folder;
         this.executable = executable;
         this.network = network;
@@ -48,7 +51,7 @@ public final class ChaosNode implements AutoCloseable {
         }
         return """
                 server_name: %s
-                server_tags: ["az:%s"]
+                server_tags: ["%s"]
                 listen: "0.0.0.0:4222"
                 lame_duck_duration: "30s"
                 lame_duck_grace_period: "2s"
@@ -65,14 +68,16 @@ public final class ChaosNode implements AutoCloseable {
                   SYS { users: [{ user: sys, password: sys }] }
                   APP { jetstream: enabled, users: [{ user: app, password: app }] }
                   OTHER { jetstream: enabled, users: [{ user: other, password: other }] }
+                  SMALL { jetstream { max_file: %d, max_streams: 1 }, users: [{ user: small, password: small }] }
                 }
                 """.formatted(
                         name(),
-                        (char) ('a' + number - 1),
+                        zone(),
                         disk.folder().resolve("store"),
                         extra.isEmpty() ? "" : ", " + extra,
                         network.address(number),
-                        String.join(", ", routes));
+                        String.join(", ", routes),
+                        SMALL_ACCOUNT_BYTES);
     }
 
     /** Number of the node, from 1. */
@@ -82,6 +87,11 @@ public final class ChaosNode implements AutoCloseable {
 
     public String name() {
         return "n" + number;
+    }
+
+    /** The tag that only this node has. */
+    public String zone() {
+        return "az:" + (char) ('a' + number - 1);
     }
 
     public String url() {
@@ -102,7 +112,7 @@ public final class ChaosNode implements AutoCloseable {
     }
 
     public boolean running() {
-        return process != null && process.isAlive();
+        return process.running();
     }
 
     /** The process, 0 when it does not run. */
@@ -122,29 +132,27 @@ public final class ChaosNode implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
         builder.environment().putAll(clock.environment());
-        try {
-            process = builder.start();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        process.start(builder);
     }
 
     /** SIGKILL. */
     public void kill() {
-        process.destroyForcibly();
-        awaitEnd();
+        process.end(Process::destroyForcibly);
     }
 
     /** SIGTERM, and the end. */
     public void stop() {
-        Commands.run("kill", "-TERM", Long.toString(process.pid()));
-        awaitEnd();
+        process.end(running -> Commands.run("kill", "-TERM", Long.toString(running.pid())));
     }
 
     /** Lame duck mode, in which clients are let go one by one, and the end. */
     public void retire() {
-        Commands.run("kill", "-USR2", Long.toString(process.pid()));
-        awaitEnd();
+        process.end(running -> Commands.run("kill", "-USR2", Long.toString(running.pid())));
+    }
+
+    /** A line for each of its processes that ended by itself. */
+    List<String> crashes() {
+        return process.crashes();
     }
 
     public void freeze() {
@@ -167,23 +175,12 @@ public final class ChaosNode implements AutoCloseable {
 
     /** Pulls the plug: what was not forced is gone, the process too. */
     public void losePower() {
-        disk.cut(process.pid());
-        awaitEnd();
+        process.end(running -> disk.cut(running.pid()));
     }
 
     /** Power comes back; fails when the loss lost nothing. The node does not start by itself. */
     public void regainPower() {
         disk.restore(process.pid());
-    }
-
-    private void awaitEnd() {
-        try {
-            if (!process.waitFor(60, TimeUnit.SECONDS)) {
-                throw new IllegalStateException("process " + process.pid() + " of " + name() + " does not end");
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     /** Whether it calls itself healthy. */

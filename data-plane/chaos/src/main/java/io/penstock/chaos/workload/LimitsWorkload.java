@@ -4,24 +4,30 @@ import io.nats.client.Connection;
 import io.nats.client.api.RetentionPolicy;
 import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
+import io.penstock.chaos.check.PublishCheck;
+import io.penstock.chaos.check.Publishes;
+import io.penstock.chaos.check.SequenceCheck;
+import io.penstock.chaos.check.Violations;
 import io.penstock.chaos.host.ChaosCluster;
-import io.penstock.chaos.host.ChaosNode;
 import io.penstock.chaos.host.Client;
-import io.penstock.chaos.workload.Stored.Entry;
 import java.util.List;
 
 /** W1. */
 final class LimitsWorkload implements Workload {
     private static final String STREAM = "LIMITS";
+    private static final String PREFIX = "limits";
 
     private final ChaosCluster cluster;
     private final Violations violations;
     private final Publishers publishers;
+    private final Samples samples = new Samples(STREAM, List.of());
+    private final Routine sampler;
 
     LimitsWorkload(ChaosCluster cluster, Violations violations) {
         this.cluster = cluster;
         this.violations = violations;
-        this.publishers = new Publishers(cluster, "limits", 6, 20);
+        this.publishers = new Publishers(cluster, PREFIX, 6, 20);
+        this.sampler = samples.routine(cluster);
     }
 
     @Override
@@ -32,7 +38,7 @@ final class LimitsWorkload implements Workload {
                     .jetStreamManagement()
                     .addStream(StreamConfiguration.builder()
                             .name(STREAM)
-                            .subjects("limits.>")
+                            .subjects(PREFIX + ".>")
                             .storageType(StorageType.File)
                             .retentionPolicy(RetentionPolicy.Limits)
                             .duplicateWindow(Workload.DUPLICATE_WINDOW)
@@ -44,31 +50,23 @@ final class LimitsWorkload implements Workload {
     @Override
     public void start() {
         publishers.start();
+        sampler.start();
     }
 
     @Override
     public void stopWriting() {
         publishers.stop();
+        sampler.stop();
     }
 
     @Override
     public void check() throws Exception {
-        try (Client client = cluster.connect("app")) {
-            Connection connection = client.nats();
-            List<Entry> first = null;
-            for (ChaosNode node : cluster.nodes()) {
-                if (!Stored.lead(connection, STREAM, node.name())) {
-                    violations.add("I13", "%s does not become the leader of %s".formatted(node.name(), STREAM));
-                    continue;
-                }
-                List<Entry> entries = Stored.read(connection, STREAM);
-                PublishCheck.check(publishers.acked(), publishers.sent(), entries, node.name(), violations);
-                if (first != null && !first.equals(entries)) {
-                    violations.add("I10", "%s holds another stream than the first replica".formatted(node.name()));
-                }
-                first = first == null ? entries : first;
-            }
-        }
+        Publishes publishes = publishers.publishes();
+        SequenceCheck.check(STREAM, samples.ofStream(violations), publishes.acked(), violations);
+        Replicas.compareStates(cluster, violations);
+        Replicas.read(cluster, STREAM, connection -> Stored.read(connection, STREAM), violations)
+                .forEach((node, entries) ->
+                        PublishCheck.check(publishes, entries, PublishCheck.NONE_GONE, node, violations));
     }
 
     @Override
@@ -87,7 +85,12 @@ final class LimitsWorkload implements Workload {
     }
 
     @Override
+    public String prefix() {
+        return PREFIX;
+    }
+
+    @Override
     public long acked() {
-        return publishers.acked().size();
+        return publishers.publishes().acked().size();
     }
 }

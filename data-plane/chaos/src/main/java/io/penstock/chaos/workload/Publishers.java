@@ -7,17 +7,14 @@ import io.nats.client.JetStreamOptions;
 import io.nats.client.api.PublishAck;
 import io.nats.client.impl.Headers;
 import io.nats.client.impl.NatsMessage;
+import io.penstock.chaos.check.Publishes;
 import io.penstock.chaos.host.ChaosCluster;
 import io.penstock.chaos.host.Client;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -32,9 +29,6 @@ final class Publishers {
 
     private static final long PAUSE_NANOS = 15_000_000L;
 
-    /** An acknowledged message. */
-    record Acked(long sequence, String value, String subject, int publisher) {}
-
     private final ChaosCluster cluster;
     private final String prefix;
     private final int subjects;
@@ -46,14 +40,7 @@ final class Publishers {
 
     private final List<Thread> threads = new ArrayList<>();
 
-    /** Guarded by this. */
-    private final List<Acked> acked = new ArrayList<>();
-
-    /** Guarded by this: sent, outcome unknown. */
-    private final Set<String> unknown = new HashSet<>();
-
-    /** Guarded by this: every value sent, with its subject. */
-    private final Map<String, String> sent = new HashMap<>();
+    private final PublishLog log = new PublishLog(Workload.ACCOUNT);
 
     Publishers(ChaosCluster cluster, String prefix, int count, int subjects) {
         this.cluster = cluster;
@@ -89,16 +76,8 @@ final class Publishers {
         spreads.incrementAndGet();
     }
 
-    synchronized List<Acked> acked() {
-        return List.copyOf(acked);
-    }
-
-    synchronized Set<String> unknown() {
-        return Set.copyOf(unknown);
-    }
-
-    synchronized Map<String, String> sent() {
-        return Map.copyOf(sent);
+    Publishes publishes() {
+        return log.publishes();
     }
 
     private void publish(int publisher) {
@@ -117,9 +96,8 @@ final class Publishers {
                     JetStreamOptions.builder().requestTimeout(PATIENCE).build());
             int n = first;
             for (; !stopping.get() && spread == spreads.get(); n++) {
-                String value = "p" + publisher + "-" + n;
                 String subject = prefix + "." + (n * 7 + publisher) % subjects;
-                note(value, subject);
+                String value = log.send("p" + publisher + "-" + n, subject);
                 if (n % 2 == 0) {
                     withId(jetStream, publisher, subject, value);
                 } else {
@@ -151,25 +129,11 @@ final class Publishers {
                     .data(value.getBytes(StandardCharsets.UTF_8))
                     .build());
             gap.acked(publisher);
-            record(new Acked(ack.getSeqno(), value, subject, publisher));
+            log.acked(ack.getSeqno(), value, publisher);
             return true;
         } catch (IOException | JetStreamApiException | IllegalStateException e) {
             // Whatever it says, the message may be stored: a time-out and a lost connection say nothing.
-            doubt(value);
             return false;
         }
-    }
-
-    private synchronized void note(String value, String subject) {
-        sent.put(value, subject);
-    }
-
-    private synchronized void record(Acked message) {
-        acked.add(message);
-        unknown.remove(message.value());
-    }
-
-    private synchronized void doubt(String value) {
-        unknown.add(value);
     }
 }

@@ -10,18 +10,17 @@ import io.nats.client.api.PublishAck;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.impl.Headers;
 import io.nats.client.impl.NatsMessage;
+import io.penstock.chaos.check.DeliveryCheck;
+import io.penstock.chaos.check.PublishCheck;
+import io.penstock.chaos.check.Publishes;
+import io.penstock.chaos.check.Violations;
 import io.penstock.chaos.host.ChaosCluster;
-import io.penstock.chaos.host.ChaosNode;
 import io.penstock.chaos.host.Client;
-import io.penstock.chaos.workload.Publishers.Acked;
-import io.penstock.chaos.workload.Stored.Entry;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 
@@ -32,7 +31,6 @@ import java.util.concurrent.locks.LockSupport;
  */
 public final class ServiceWorkload {
     private static final String STREAM = "SERVICE";
-    private static final String DURABLE = "workers";
     private static final String QUESTIONS = "questions";
     private static final Duration PATIENCE = Duration.ofSeconds(1);
     private static final Duration DRAIN = Duration.ofMinutes(1);
@@ -46,17 +44,12 @@ public final class ServiceWorkload {
     private final Violations violations;
     private final Operations publishes = new Operations("publishes", ATTEMPTS);
     private final Operations requests = new Operations("requests", ATTEMPTS);
-    private final Worker.Shared shared = new Worker.Shared(ATTEMPTS);
+    private final Durable durable = new Durable(STREAM, "workers", 500, ATTEMPTS);
     private final List<Worker> workers = new ArrayList<>();
     private final List<Thread> threads = new ArrayList<>();
     private final List<Client> answerers = new ArrayList<>();
     private final AtomicBoolean stopping = new AtomicBoolean();
-
-    /** Guarded by this. */
-    private final List<Acked> acked = new ArrayList<>();
-
-    /** Guarded by this: every value sent, with its subject. */
-    private final Map<String, String> sent = new HashMap<>();
+    private final PublishLog log = new PublishLog(Workload.ACCOUNT);
 
     public ServiceWorkload(ChaosCluster cluster, Violations violations) {
         this.cluster = cluster;
@@ -64,15 +57,7 @@ public final class ServiceWorkload {
         for (int worker = 0; worker < WORKERS; worker++) {
             int number = worker;
             workers.add(new Worker(
-                    () -> cluster.connectKnowingOne("app", number),
-                    STREAM,
-                    DURABLE,
-                    shared,
-                    worker,
-                    0,
-                    0,
-                    0,
-                    violations));
+                    () -> cluster.connectKnowingOne("app", number), durable, Worker.Habits.DILIGENT, worker));
         }
         for (int publisher = 0; publisher < PUBLISHERS; publisher++) {
             int number = publisher;
@@ -99,7 +84,7 @@ public final class ServiceWorkload {
                     .duplicateWindow(Workload.DUPLICATE_WINDOW)
                     .replicas(cluster.nodes().size())
                     .build());
-            management.addOrUpdateConsumer(STREAM, Worker.consumer(DURABLE));
+            management.addOrUpdateConsumer(STREAM, durable.configuration());
         }
     }
 
@@ -122,9 +107,8 @@ public final class ServiceWorkload {
                     .jetStream(
                             JetStreamOptions.builder().requestTimeout(PATIENCE).build());
             for (int n = 0; !stopping.get(); n++) {
-                String value = "p" + publisher + "-" + n;
                 String subject = "service." + n % 10;
-                note(value, subject);
+                String value = log.send("p" + publisher + "-" + n, subject);
                 if (!publishes.run(publisher, () -> isStored(jetStream, publisher, subject, value))) {
                     violations.add("R1", "%s was not acknowledged in %d attempts".formatted(value, ATTEMPTS));
                 }
@@ -144,7 +128,7 @@ public final class ServiceWorkload {
                     .headers(new Headers().add("Nats-Msg-Id", value))
                     .data(value.getBytes(StandardCharsets.UTF_8))
                     .build());
-            record(new Acked(ack.getSeqno(), value, subject, publisher));
+            log.acked(ack.getSeqno(), value, publisher);
             return true;
         } catch (IOException | JetStreamApiException | IllegalStateException e) {
             return false;
@@ -177,14 +161,6 @@ public final class ServiceWorkload {
         }
     }
 
-    private synchronized void note(String value, String subject) {
-        sent.put(value, subject);
-    }
-
-    private synchronized void record(Acked message) {
-        acked.add(message);
-    }
-
     /** Stops those who write and ask; workers go on until {@link #check}. */
     public void stopWriting() throws InterruptedException {
         stopping.set(true);
@@ -195,36 +171,27 @@ public final class ServiceWorkload {
     }
 
     /** Compares what is stored on each node and what was delivered with what was acknowledged. */
-    public synchronized void check() throws IOException, JetStreamApiException, InterruptedException {
-        ChaosCluster.await(DRAIN, () -> shared.acknowledged.size() >= acked.size());
-        workers.forEach(Worker::stop);
-        for (Acked message : acked) {
-            if (!shared.delivered.contains(message.value())) {
-                violations.add(
-                        "I7",
-                        "acknowledged %s at %d was never delivered".formatted(message.value(), message.sequence()));
-            }
-        }
-        if (shared.acks.failed() > 0) {
+    public void check() throws IOException, JetStreamApiException, InterruptedException {
+        Publishes published = log.publishes();
+        ChaosCluster.await(
+                DRAIN, () -> durable.acknowledged() >= published.acked().size());
+        Worker.stop(workers);
+        durable.check(List.of(), violations);
+        DeliveryCheck.check(published, durable.consumption(), 0, violations);
+        if (durable.acks().failed() > 0) {
             violations.add(
                     "R3",
                     "%d acknowledgements of workers were not answered in %d attempts"
-                            .formatted(shared.acks.failed(), ATTEMPTS));
+                            .formatted(durable.acks().failed(), ATTEMPTS));
         }
-        try (Client client = cluster.connect("app")) {
-            for (ChaosNode node : cluster.nodes()) {
-                if (!Stored.lead(client.nats(), STREAM, node.name())) {
-                    violations.add("I13", "%s does not become the leader of %s".formatted(node.name(), STREAM));
-                    continue;
-                }
-                List<Entry> entries = Stored.read(client.nats(), STREAM);
-                PublishCheck.check(acked, sent, entries, node.name(), violations);
-            }
-        }
+        Replicas.compareStates(cluster, violations);
+        Replicas.read(cluster, STREAM, connection -> Stored.read(connection, STREAM), violations)
+                .forEach((node, entries) ->
+                        PublishCheck.check(published, entries, PublishCheck.NONE_GONE, node, violations));
     }
 
     /** What was done, by kind. */
     public List<Operations> operations() {
-        return List.of(publishes, shared.acks, requests);
+        return List.of(publishes, durable.acks(), requests);
     }
 }

@@ -1,23 +1,29 @@
 package io.penstock.chaos.workload;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
-import io.nats.client.JetStreamManagement;
 import io.nats.client.JetStreamOptions;
 import io.nats.client.JetStreamSubscription;
 import io.nats.client.Message;
 import io.nats.client.PushSubscribeOptions;
 import io.nats.client.api.StreamInfo;
-import io.penstock.chaos.fault.Leaders;
-import io.penstock.chaos.host.ChaosCluster;
+import io.penstock.chaos.check.Entry;
+import io.penstock.chaos.host.Api;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 
-/** Reads whole streams back, from each replica in turn by making it the leader. */
+/** Reads streams back through whichever node leads them. */
 final class Stored {
+    private static final int NO_MESSAGE = 10037;
     private static final Duration STEP = Duration.ofSeconds(5);
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
@@ -25,12 +31,12 @@ final class Stored {
     private static final JetStreamOptions PATIENT =
             JetStreamOptions.builder().requestTimeout(Duration.ofSeconds(10)).build();
 
-    /** A message as it stands in the stream. */
-    record Entry(long sequence, String subject, String value) {}
+    /** Requests in flight. */
+    private static final int AT_ONCE = 100;
 
     private Stored() {}
 
-    /** All messages, through whichever node leads. */
+    /** All messages. */
     static List<Entry> read(Connection connection, String stream)
             throws IOException, JetStreamApiException, InterruptedException {
         List<Entry> entries = new ArrayList<>();
@@ -53,8 +59,7 @@ final class Stored {
                 continue;
             }
             long sequence = message.metaData().streamSequence();
-            entries.add(
-                    new Entry(sequence, message.getSubject(), new String(message.getData(), StandardCharsets.UTF_8)));
+            entries.add(entry(message));
             if (sequence >= last || message.metaData().pendingCount() == 0) {
                 break;
             }
@@ -63,28 +68,52 @@ final class Stored {
         return entries;
     }
 
-    /** Makes a node the stream's leader; false when it does not become it in time. */
-    static boolean lead(Connection connection, String stream, String node) throws InterruptedException {
-        byte[] request =
-                "{\"placement\":{\"preferred\":\"%s\"}}".formatted(node).getBytes(StandardCharsets.UTF_8);
-        for (int attempt = 0; attempt < 5; attempt++) {
-            if (node.equals(Leaders.of(connection, stream))) {
-                return true;
+    /** Those of these messages that are there. For streams whose retention a consumer would disturb. */
+    static List<Entry> get(Connection connection, String stream, List<Long> sequences)
+            throws IOException, InterruptedException {
+        List<Entry> entries = new ArrayList<>();
+        for (int from = 0; from < sequences.size(); from += AT_ONCE) {
+            List<CompletableFuture<Message>> answers = new ArrayList<>();
+            for (long sequence : sequences.subList(from, Math.min(sequences.size(), from + AT_ONCE))) {
+                byte[] request = ("{\"seq\":" + sequence + "}").getBytes(StandardCharsets.UTF_8);
+                answers.add(connection.requestWithTimeout(
+                        "$JS.API.STREAM.MSG.GET." + stream, request, PATIENT.getRequestTimeout()));
             }
-            connection.request("$JS.API.STREAM.LEADER.STEPDOWN." + stream, request, Duration.ofSeconds(2));
-            if (ChaosCluster.await(STEP, () -> node.equals(Leaders.of(connection, stream))) != null) {
-                return true;
+            for (CompletableFuture<Message> answer : answers) {
+                try {
+                    found(Api.parse(Api.text(answer.get()))).ifPresent(entries::add);
+                } catch (ExecutionException | CancellationException e) {
+                    throw new IOException("no answer to a request for a message of " + stream, e);
+                }
             }
         }
-        return false;
+        return entries;
     }
 
-    /** How many messages a stream holds, -1 when nobody says. */
-    static long messages(JetStreamManagement management, String stream) {
-        try {
-            return management.getStreamInfo(stream).getStreamState().getMsgCount();
-        } catch (IOException | JetStreamApiException e) {
-            return -1;
+    /** The message in an answer to MSG.GET; empty when the answer is that there is none. */
+    static Optional<Entry> found(JsonNode answer) throws IOException {
+        if (answer.at("/error/err_code").asInt() == NO_MESSAGE) {
+            return Optional.empty();
         }
+        JsonNode message = answer.path("message");
+        if (message.isMissingNode()) {
+            throw new IOException("a request for a message was answered with " + answer);
+        }
+        return Optional.of(new Entry(
+                message.path("seq").asLong(),
+                message.path("subject").asText(),
+                decoded(message.path("hdrs")),
+                decoded(message.path("data"))));
+    }
+
+    private static String decoded(JsonNode base64) {
+        return new String(Base64.getDecoder().decode(base64.asText()), StandardCharsets.UTF_8);
+    }
+
+    /** What a consumer delivered. */
+    static Entry entry(Message message) {
+        String headers =
+                message.hasHeaders() ? new String(message.getHeaders().getSerialized(), StandardCharsets.UTF_8) : "";
+        return new Entry(message.metaData().streamSequence(), message.getSubject(), headers, Api.text(message));
     }
 }

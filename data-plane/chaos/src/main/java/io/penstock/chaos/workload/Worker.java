@@ -1,132 +1,111 @@
 package io.penstock.chaos.workload;
 
 import io.nats.client.Connection;
-import io.nats.client.JetStreamApiException;
-import io.nats.client.JetStreamSubscription;
+import io.nats.client.Dispatcher;
 import io.nats.client.Message;
-import io.nats.client.PullSubscribeOptions;
-import io.nats.client.api.AckPolicy;
-import io.nats.client.api.ConsumerConfiguration;
+import io.nats.client.Subscription;
+import io.penstock.chaos.check.Consumption;
 import io.penstock.chaos.host.Client;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Map;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
 import java.util.Random;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
 /**
  * Somebody who pulls from a durable consumer and acknowledges with an answer; now and then it refuses a message or
- * forgets it.
+ * forgets it. Each pull has an inbox of its own, so that of every message it is known which pull brought it.
  */
 final class Worker {
     private static final Duration ANSWER = Duration.ofSeconds(1);
     private static final int BATCH = 10;
+    private static final byte[] PULL =
+            "{\"batch\":%d,\"expires\":%d}".formatted(BATCH, ANSWER.toNanos()).getBytes(StandardCharsets.UTF_8);
+    private static final long PAUSE_NANOS = 50_000_000L;
 
-    /** What the workers of one consumer know together. */
-    static final class Shared {
-        /** Values delivered at least once. */
-        final Set<String> delivered = ConcurrentHashMap.newKeySet();
+    /** Inboxes stay open for what comes late: that is what the checks are after. */
+    private static final int OPEN_INBOXES = 32;
 
-        /** Values whose acknowledgement was answered, with the time of the answer. */
-        final Map<String, Long> acknowledged = new ConcurrentHashMap<>();
+    private static final AtomicLong PULLS = new AtomicLong();
 
-        final Operations acks;
-
-        /** Whose acknowledgements are not repeated: without an answer the message may come again. */
-        Shared() {
-            this(1);
-        }
-
-        /** @param attempts how often an acknowledgement is sent that is not answered */
-        Shared(int attempts) {
-            acks = new Operations("acknowledgements", attempts);
-        }
+    /** @param pause before each message */
+    record Habits(int refusedPercent, int forgottenPercent, Duration pause) {
+        static final Habits DILIGENT = new Habits(0, 0, Duration.ZERO);
     }
 
-    /** A durable that workers pull from together. */
-    static ConsumerConfiguration consumer(String durable) {
-        return ConsumerConfiguration.builder()
-                .durable(durable)
-                .ackPolicy(AckPolicy.Explicit)
-                .ackWait(Duration.ofSeconds(5))
-                .maxAckPending(500)
-                .build();
+    private enum State {
+        /** By its habits. */
+        WORKING,
+        /** It pulls no more. */
+        RESTING,
+        /** It acknowledges every message at once: the stream is to be emptied. */
+        DRAINING,
+        /** It ends. */
+        STOPPING
     }
+
+    private record Arrival(long pull, Message message) {}
 
     private final Supplier<Client> clients;
-    private final String stream;
-    private final String durable;
-    private final Shared shared;
+    private final Durable durable;
+    private final Habits habits;
     private final Random random;
-    private final int refusedPercent;
-    private final int forgottenPercent;
-    private final long pauseNanos;
-    private final Violations violations;
-    private final AtomicBoolean stopping = new AtomicBoolean();
-    private final AtomicBoolean gentle = new AtomicBoolean();
+    private final BlockingQueue<Arrival> arrivals = new LinkedBlockingQueue<>();
     private final Thread thread;
+    private volatile State state = State.WORKING;
 
-    Worker(
-            Supplier<Client> clients,
-            String stream,
-            String durable,
-            Shared shared,
-            long seed,
-            int refusedPercent,
-            int forgottenPercent,
-            long pauseNanos,
-            Violations violations) {
+    Worker(Supplier<Client> clients, Durable durable, Habits habits, long seed) {
         this.clients = clients;
-        this.stream = stream;
         this.durable = durable;
-        this.shared = shared;
+        this.habits = habits;
         this.random = new Random(seed);
-        this.refusedPercent = refusedPercent;
-        this.forgottenPercent = forgottenPercent;
-        this.pauseNanos = pauseNanos;
-        this.violations = violations;
-        this.thread = Thread.ofPlatform().name("worker-" + durable).unstarted(this::work);
+        this.thread = Thread.ofPlatform().name("worker-" + durable.name()).unstarted(this::work);
     }
 
     void start() {
         thread.start();
     }
 
-    /** From now on every message is acknowledged: the stream is to be emptied. */
-    void drain() {
-        gentle.set(true);
+    void rest() {
+        state = State.RESTING;
     }
 
-    void stop() {
-        stopping.set(true);
-        try {
-            thread.join(Duration.ofSeconds(30));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+    void drain() {
+        state = State.DRAINING;
+    }
+
+    static void stop(List<Worker> workers) throws InterruptedException {
+        workers.forEach(worker -> worker.state = State.STOPPING);
+        for (Worker worker : workers) {
+            worker.thread.join(Duration.ofSeconds(30));
         }
     }
 
     private void work() {
         try (Client client = clients.get()) {
-            Connection connection = client.nats();
-            JetStreamSubscription subscription = null;
-            while (!stopping.get()) {
+            Dispatcher dispatcher = client.nats().createDispatcher();
+            Queue<Subscription> inboxes = new ArrayDeque<>();
+            while (state != State.STOPPING) {
+                if (state == State.RESTING) {
+                    LockSupport.parkNanos(PAUSE_NANOS);
+                    continue;
+                }
                 try {
-                    if (subscription == null) {
-                        subscription =
-                                connection.jetStream().subscribe(null, PullSubscribeOptions.bind(stream, durable));
+                    if (inboxes.size() >= OPEN_INBOXES) {
+                        dispatcher.unsubscribe(inboxes.remove());
                     }
-                    for (Message message : subscription.fetch(BATCH, ANSWER)) {
-                        handle(message);
-                    }
-                } catch (IOException | JetStreamApiException | IllegalStateException e) {
-                    LockSupport.parkNanos(50_000_000L);
+                    pull(client.nats(), dispatcher, inboxes);
+                } catch (IllegalStateException e) {
+                    // The connection takes nothing at the moment.
+                    LockSupport.parkNanos(PAUSE_NANOS);
                 }
             }
         } catch (InterruptedException e) {
@@ -134,29 +113,47 @@ final class Worker {
         }
     }
 
-    private void handle(Message message) throws InterruptedException {
-        long received = System.nanoTime();
-        String value = new String(message.getData(), StandardCharsets.UTF_8);
-        Long answered = shared.acknowledged.get(value);
-        if (answered != null && received - answered > ANSWER.toNanos() * 2) {
-            violations.add(
-                    "I8",
-                    "%s came again to %s %d ms after its acknowledgement was answered"
-                            .formatted(value, durable, (received - answered) / 1_000_000));
-        }
-        shared.delivered.add(value);
-        LockSupport.parkNanos(pauseNanos);
-        int chance = random.nextInt(100);
-        if (!gentle.get() && chance < refusedPercent) {
-            message.nak();
-        } else if (gentle.get() || chance >= refusedPercent + forgottenPercent) {
-            acknowledge(message, value);
+    private void pull(Connection connection, Dispatcher dispatcher, Queue<Subscription> inboxes)
+            throws InterruptedException {
+        long pull = PULLS.incrementAndGet();
+        long pulled = System.nanoTime();
+        String inbox = connection.createInbox();
+        inboxes.add(dispatcher.subscribe(inbox, message -> {
+            if (message.isJetStream()) {
+                durable.delivered(message, pull, pulled);
+            }
+            arrivals.add(new Arrival(pull, message));
+        }));
+        connection.publish(durable.pullSubject(), inbox, PULL);
+        for (int left = BATCH; left > 0 && state != State.STOPPING; ) {
+            Arrival arrival = arrivals.poll(PAUSE_NANOS, TimeUnit.NANOSECONDS);
+            if (arrival == null) {
+                if (System.nanoTime() - pulled > ANSWER.toNanos()) {
+                    return;
+                }
+            } else if (arrival.message().isJetStream()) {
+                left -= arrival.pull() == pull ? 1 : 0;
+                handle(arrival.message());
+            } else if (arrival.pull() == pull) {
+                // Expired, or nobody leads.
+                LockSupport.parkNanos(PAUSE_NANOS);
+                return;
+            }
         }
     }
 
-    private void acknowledge(Message message, String value) throws InterruptedException {
-        if (shared.acks.run(0, () -> isAcknowledged(message))) {
-            shared.acknowledged.put(value, System.nanoTime());
+    private void handle(Message message) throws InterruptedException {
+        Habits now = state == State.DRAINING ? Habits.DILIGENT : habits;
+        LockSupport.parkNanos(now.pause().toNanos());
+        int chance = random.nextInt(100);
+        if (chance < now.refusedPercent()) {
+            durable.replied(Consumption.Kind.NAK, message);
+            message.nak();
+        } else if (chance >= now.refusedPercent() + now.forgottenPercent()) {
+            durable.replied(Consumption.Kind.ACK, message);
+            if (durable.acks().run(0, () -> isAcknowledged(message))) {
+                durable.replied(Consumption.Kind.ACK_ANSWERED, message);
+            }
         }
     }
 

@@ -1,11 +1,15 @@
 package io.penstock.chaos.workload;
 
+import io.penstock.chaos.check.Violations;
 import io.penstock.chaos.host.ChaosCluster;
 import java.time.Duration;
 import java.util.Random;
 
 /** Clients at work, and the check of what they saw. */
 public interface Workload {
+    /** The account under load. */
+    String ACCOUNT = "APP";
+
     /** The window goes by the wall clock, which F13 sets an hour back and an hour ahead: no id may leave it in a run. */
     Duration DUPLICATE_WINDOW = Duration.ofHours(3);
 
@@ -15,7 +19,10 @@ public interface Workload {
     /** Starts the clients. */
     void start();
 
-    /** Stops those who write. Readers go on until {@link #check}. */
+    /** Has consumers rest until {@link #check}, so that replicas are compared with something in them. */
+    default void pauseReading() {}
+
+    /** Stops those who write. */
     void stopWriting();
 
     /** Reads everything back and compares; the cluster is whole again. */
@@ -28,6 +35,9 @@ public interface Workload {
 
     /** The stream that carries it. */
     String stream();
+
+    /** What the subjects of the stream begin with, without the last dot. */
+    String prefix();
 
     /** Operations answered. */
     long acked();
@@ -47,8 +57,8 @@ public interface Workload {
         public Workload create(ChaosCluster cluster, Random random, Violations violations) {
             return switch (this) {
                 case W1 -> new LimitsWorkload(cluster, violations);
-                case W2 -> new QueueWorkload(cluster, random.nextLong(), violations);
-                case W3 -> new InterestWorkload(cluster, violations);
+                case W2 -> ConsumedWorkload.queue(cluster, random.nextLong(), violations);
+                case W3 -> ConsumedWorkload.interest(cluster, violations);
                 case W4 -> new KeyValueWorkload(cluster, random.nextLong(), violations);
             };
         }

@@ -1,0 +1,117 @@
+package io.penstock.chaos.workload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.nats.client.Connection;
+import io.nats.client.JetStreamApiException;
+import io.penstock.chaos.check.Entry;
+import io.penstock.chaos.check.ReplicaCheck;
+import io.penstock.chaos.check.Violations;
+import io.penstock.chaos.fault.Leaders;
+import io.penstock.chaos.host.Api;
+import io.penstock.chaos.host.ChaosCluster;
+import io.penstock.chaos.host.ChaosNode;
+import io.penstock.chaos.host.Client;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+
+/** Compares the replicas of a cluster that is whole and at rest. */
+final class Replicas {
+    private static final Duration STEP = Duration.ofSeconds(5);
+    private static final Duration CATCH_UP = Duration.ofMinutes(1);
+    private static final List<String> OF_A_STREAM =
+            List.of("messages", "bytes", "first_seq", "last_seq", "num_subjects", "num_deleted");
+    private static final List<String> OF_A_CONSUMER = List.of(
+            "delivered/consumer_seq",
+            "delivered/stream_seq",
+            "ack_floor/consumer_seq",
+            "ack_floor/stream_seq",
+            "num_ack_pending",
+            "num_redelivered");
+
+    /** Reads a stream through its leader. */
+    interface Reader {
+        List<Entry> read(Connection connection) throws IOException, JetStreamApiException, InterruptedException;
+    }
+
+    private Replicas() {}
+
+    /** Every replicated stream and durable consumer of every account comes to the same figures on all nodes. */
+    static void compareStates(ChaosCluster cluster, Violations violations) {
+        Map<String, Map<String, String>> byNode = new TreeMap<>();
+        ChaosCluster.await(CATCH_UP, () -> {
+            cluster.nodes().forEach(node -> byNode.put(node.name(), states(node)));
+            return !byNode.containsValue(Map.of())
+                    && ReplicaCheck.differences(byNode).isEmpty();
+        });
+        if (byNode.containsValue(Map.of())) {
+            violations.stuck("a node tells of no stream in /jsz: " + byNode);
+        } else {
+            ReplicaCheck.differences(byNode).forEach(difference -> violations.add("I10", difference));
+        }
+    }
+
+    private static Map<String, String> states(ChaosNode node) {
+        Map<String, String> states = new HashMap<>();
+        for (JsonNode account : Api.parse(node.get("/jsz?consumers=1&config=1")).path("account_details")) {
+            for (JsonNode stream : account.path("stream_detail")) {
+                if (stream.at("/config/num_replicas").asInt() == 1) {
+                    continue;
+                }
+                String name = account.path("name").asText() + " > "
+                        + stream.path("name").asText();
+                states.put(name, figures(stream.path("state"), OF_A_STREAM));
+                for (JsonNode consumer : stream.path("consumer_detail")) {
+                    if (consumer.path("config").has("durable_name")) {
+                        states.put(name + " > " + consumer.path("name").asText(), figures(consumer, OF_A_CONSUMER));
+                    }
+                }
+            }
+        }
+        return states;
+    }
+
+    private static String figures(JsonNode state, List<String> names) {
+        return names.stream()
+                .map(name -> name + " " + state.at("/" + name).asLong())
+                .toList()
+                .toString();
+    }
+
+    /** What each node holds of a stream, read by making it the leader; the messages are compared. */
+    static Map<String, List<Entry>> read(ChaosCluster cluster, String stream, Reader reader, Violations violations)
+            throws IOException, JetStreamApiException, InterruptedException {
+        Map<String, List<Entry>> byNode = new TreeMap<>();
+        try (Client client = cluster.connect("app")) {
+            String leader = Leaders.of(client.nats(), stream);
+            // Who leads already comes first: that saves a change.
+            List<String> nodes = cluster.nodes().stream()
+                    .map(ChaosNode::name)
+                    .sorted(Comparator.comparing(node -> !node.equals(leader)))
+                    .toList();
+            for (String node : nodes) {
+                if (lead(client.nats(), stream, node)) {
+                    byNode.put(node, reader.read(client.nats()));
+                } else {
+                    violations.stuck("%s does not become the leader of %s".formatted(node, stream));
+                }
+            }
+        }
+        ReplicaCheck.contents(byNode, violations);
+        return byNode;
+    }
+
+    private static boolean lead(Connection connection, String stream, String node) {
+        String request = "{\"placement\":{\"preferred\":\"%s\"}}".formatted(node);
+        BooleanSupplier leads = () -> node.equals(Leaders.of(connection, stream));
+        BooleanSupplier isMade = () -> !Api.ask(connection, "STREAM.LEADER.STEPDOWN." + stream, request, STEP)
+                        .has("error")
+                && ChaosCluster.await(STEP, leads) != null;
+        return ChaosCluster.await(CATCH_UP, () -> leads.getAsBoolean() || isMade.getAsBoolean()) != null;
+    }
+}
