@@ -174,6 +174,23 @@ class ReplicaReadsTest {
     }
 
     @Test
+    void aLinearizableGetShowsNothingOfTheGroupAStreamHasLeft() {
+        // The old group's leader hears late that the move is over, and keeps its fenced copy so long.
+        String old = nodes.awaitLeader().name;
+        String next = nodes.follower();
+        nodes.cluster.runUntil(() -> nodes.cluster.moveLeader(TestingNodes.OTHER, next), 20 * SECOND);
+        nodes.lateness.put(old, SECOND / 2);
+        nodes.move("S", TestingNodes.OTHER);
+        long end = nodes.cluster.now() + 4 * SECOND;
+        while (nodes.cluster.now() < end) {
+            write(1);
+            nodes.nodes.keySet().forEach(node -> assertThat(linearizable(node)).isIn(newest(), "503 No Leader"));
+        }
+        assertThat(nodes.group("S")).isEqualTo(TestingNodes.OTHER);
+        nodes.nodes.keySet().forEach(node -> assertThat(linearizable(node)).isEqualTo(newest()));
+    }
+
+    @Test
     void aClientSeesWhatItWroteAtTheReplicaThatAcknowledgedIt() {
         nodes.crash(nodes.follower(), false);
         String follower = nodes.follower();

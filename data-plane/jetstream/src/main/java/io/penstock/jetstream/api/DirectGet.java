@@ -5,6 +5,7 @@ import io.penstock.jetstream.JetStreamOptions;
 import io.penstock.jetstream.runtime.ApiCall;
 import io.penstock.jetstream.runtime.Engine;
 import io.penstock.jetstream.state.Headers;
+import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
@@ -40,30 +41,33 @@ final class DirectGet {
             answer(call, tokens);
             return;
         }
-        RaftGroup group = linearizable(call, engine);
-        if (group == null) {
-            engine.read(() -> {
-                answer(call, tokens);
-                call.account().host().soon();
-            });
-            return;
+        boolean linearizable = LINEARIZABLE.equals(call.consistency());
+        if (linearizable && engine.log() instanceof RaftGroup group) {
+            var _ = group.readIndex()
+                    .whenComplete(
+                            (index, failure) -> answerIf(failure == null && owns(engine, call, tokens), call, tokens));
+        } else {
+            engine.read(() -> answerIf(!linearizable || owns(engine, call, tokens), call, tokens));
         }
-        group.readIndex().whenComplete((index, failure) -> {
-            if (failure == null) {
-                answer(call, tokens);
-            } else {
-                status(call, "503 No Leader", "");
-            }
-            call.account().host().soon();
-        });
     }
 
-    /** The log to be asked first, when the request wants to see everything acknowledged before it; otherwise null. */
-    private static RaftGroup linearizable(ApiCall call, Engine engine) {
-        if (!LINEARIZABLE.equals(call.consistency())) {
-            return null;
+    /**
+     * Whether what this group has acknowledged is all there is of the stream. Not once it is fenced for a move: the next
+     * group may be taking writes already.
+     */
+    private static boolean owns(Engine engine, ApiCall call, String[] tokens) {
+        String name = Subjects.toUtf8(tokens[4]);
+        return engine.equals(call.account().engineOf(name))
+                && call.account().machine(name).phase() == Phase.SERVING;
+    }
+
+    private void answerIf(boolean sure, ApiCall call, String[] tokens) {
+        if (sure) {
+            answer(call, tokens);
+        } else {
+            status(call, "503 No Leader", "");
         }
-        return engine.log() instanceof RaftGroup group ? group : null;
+        call.account().host().soon();
     }
 
     private void answer(ApiCall call, String[] tokens) {
