@@ -1,6 +1,5 @@
 package io.penstock.benchmarks;
 
-import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -38,13 +37,19 @@ final class ApiConnection implements AutoCloseable {
     private final AtomicLong next = new AtomicLong();
     private final Map<Long, Answer> waiting = new ConcurrentHashMap<>();
 
+    /** What was read is {@code input} up to {@code filled}, and used up to {@code at}; the connection's thread. */
+    private byte[] input = new byte[BUFFER];
+
+    private int at;
+    private int filled;
+
     /** Guarded by itself. */
     private final OutputStream out;
 
     private ApiConnection(Socket socket, String inbox) throws IOException {
         this.socket = socket;
         this.inbox = inbox;
-        this.in = new BufferedInputStream(socket.getInputStream(), BUFFER);
+        this.in = socket.getInputStream();
         this.out = new BufferedOutputStream(socket.getOutputStream(), BUFFER);
         this.reader = new Thread(this::read, "api-connection");
         reader.setDaemon(true);
@@ -89,25 +94,16 @@ final class ApiConnection implements AutoCloseable {
     private void read() {
         try {
             while (true) {
-                if (in.available() == 0) {
-                    synchronized (out) {
-                        out.flush();
+                int end = line();
+                if (begins("MSG ")) {
+                    message(end, false);
+                } else if (begins("HMSG ")) {
+                    message(end, true);
+                } else {
+                    if (begins("PING")) {
+                        send("PONG\r\n");
                     }
-                }
-                String line = line();
-                if (line.startsWith("MSG ")) {
-                    String[] fields = line.split(" ");
-                    byte[] body = in.readNBytes(Integer.parseInt(fields[fields.length - 1]));
-                    in.skipNBytes(2);
-                    heard(fields[1], 0, body);
-                } else if (line.startsWith("HMSG ")) {
-                    String[] fields = line.split(" ");
-                    int headers = Integer.parseInt(fields[fields.length - 2]);
-                    byte[] all = in.readNBytes(Integer.parseInt(fields[fields.length - 1]));
-                    in.skipNBytes(2);
-                    heard(fields[1], status(all, headers), Arrays.copyOfRange(all, headers, all.length));
-                } else if (line.equals("PING")) {
-                    send("PONG\r\n");
+                    at = end + LINE.length;
                 }
             }
         } catch (IOException e) {
@@ -116,30 +112,78 @@ final class ApiConnection implements AutoCloseable {
         }
     }
 
-    private void heard(String subject, int status, byte[] body) {
-        Answer answer = waiting.remove(Long.parseLong(subject.substring(inbox.length())));
+    /** Reads in place, without strings: this client shares the cores with the servers it measures. */
+    private void message(int end, boolean withHeaders) throws IOException {
+        int size = (int) number(afterBlank(end));
+        int headers = withHeaders ? (int) number(afterBlank(afterBlank(end) - 1)) : 0;
+        long id = number(at + (withHeaders ? "HMSG " : "MSG ").length() + inbox.length());
+        at = end + LINE.length;
+        while (filled - at < size + LINE.length) {
+            fill();
+        }
+        Answer answer = waiting.remove(id);
+        int status = headers >= 12 && input[at + 8] == ' ' ? (int) number(at + 9) : 0;
+        byte[] body = Arrays.copyOfRange(input, at + headers, at + size);
+        at += size + LINE.length;
         if (answer != null) {
             answer.answered(status, body);
         }
     }
 
-    private static int status(byte[] message, int headers) {
-        if (headers < 12 || message[8] != ' ') {
-            return 0;
+    /** Where the field begins that ends here. */
+    private int afterBlank(int end) {
+        int start = end;
+        while (input[start - 1] != ' ') {
+            start--;
         }
-        return Integer.parseInt(new String(message, 9, 3, StandardCharsets.ISO_8859_1));
+        return start;
     }
 
-    private String line() throws IOException {
-        StringBuilder line = new StringBuilder(64);
-        for (int b = in.read(); b != '\n'; b = in.read()) {
-            if (b < 0) {
-                throw new EOFException();
-            }
-            line.append((char) b);
+    private long number(int from) {
+        long number = 0;
+        for (int i = from; input[i] >= '0' && input[i] <= '9'; i++) {
+            number = number * 10 + (input[i] - '0');
         }
-        line.setLength(Math.max(0, line.length() - 1));
-        return line.toString();
+        return number;
+    }
+
+    private boolean begins(String word) {
+        for (int i = 0; i < word.length(); i++) {
+            if (input[at + i] != word.charAt(i)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Waits for a whole line; answers where its text ends. */
+    private int line() throws IOException {
+        for (int length = 0; ; length++) {
+            while (at + length >= filled) {
+                fill();
+            }
+            if (input[at + length] == '\n') {
+                return at + length - 1;
+            }
+        }
+    }
+
+    /** Sends what waits, and reads more behind what is not used yet. */
+    private void fill() throws IOException {
+        synchronized (out) {
+            out.flush();
+        }
+        System.arraycopy(input, at, input, 0, filled - at);
+        filled -= at;
+        at = 0;
+        if (filled == input.length) {
+            input = Arrays.copyOf(input, 2 * input.length);
+        }
+        int read = in.read(input, filled, input.length - filled);
+        if (read < 0) {
+            throw new EOFException();
+        }
+        filled += read;
     }
 
     @Override
