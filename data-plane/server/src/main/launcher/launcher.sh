@@ -71,10 +71,20 @@ has_cluster() {
 }
 cache=$home/lib/@NAME@.alone.aot
 collector="-XX:+UseSerialGC -Dpenstock.assumedAlone=true"
+tuning=
 if clustered "$@"; then
     cache=$home/lib/@NAME@.cluster.aot
     # A pause longer than the election time-out costs a node all that it leads.
     collector=-XX:+UseG1GC
+    # Replication is much code that is all hot: in smaller pieces it is compiled sooner, and runs as fast.
+    tuning="-XX:MaxInlineLevel=5 -XX:InlineSmallCode=700 -XX:FreqInlineSize=100"
+    # Only where the kernel gives them on request: elsewhere the JVM would complain, or has them anyway.
+    pages=/sys/kernel/mm/transparent_hugepage/enabled
+    if [ -r $pages ] && read -r given <$pages; then
+        case $given in
+            *"[madvise]"*) tuning="$tuning -XX:+UseTransparentHugePages" ;;
+        esac
+    fi
 fi
 case "$PENSTOCK_JAVA_OPTS" in
     *+UseSerialGC* | *+UseParallelGC* | *+UseG1GC* | *+UseZGC* | *+UseShenandoahGC*) collector= ;;
@@ -94,4 +104,4 @@ if [ -r /proc/$$/status ]; then
         *) env --default-signal=HUP,INT true 2>/dev/null && heed="env --default-signal=HUP,INT" ;;
     esac
 fi
-exec $heed "$java_home/bin/java" @JVM_FLAGS@ $collector $PENSTOCK_JAVA_OPTS -Dpenstock.executable="$name" -Dpenstock.pid=$$ "$@"
+exec $heed "$java_home/bin/java" @JVM_FLAGS@ $collector $tuning $PENSTOCK_JAVA_OPTS -Dpenstock.executable="$name" -Dpenstock.pid=$$ "$@"

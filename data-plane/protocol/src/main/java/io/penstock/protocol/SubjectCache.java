@@ -4,7 +4,8 @@ import java.util.Arrays;
 
 /**
  * Results by subject, for one thread. Two-way associative; starts small and grows while subjects push each other out. An
- * entry counts only while its stamp is that of the tree.
+ * entry counts only while its stamp is that of the tree. At its largest it takes a subject when it comes the second time:
+ * most of a flood are inboxes that are used once, and would push out what is used all the time.
  *
  * @param <V> what is remembered of a subject
  */
@@ -13,6 +14,13 @@ public final class SubjectCache<V> {
     private static final int LARGEST = 4096;
 
     private Entry<V>[] entries = newEntries(SMALLEST);
+
+    /** By place: the hash of the entry there, so that a miss reads no entry. */
+    private int[] hashes = new int[SMALLEST];
+
+    /** By place: the hash of the subject that was last turned away. Null until the cache is at its largest. */
+    private int[] turnedAway;
+
     private int used;
     private int evictions;
 
@@ -47,9 +55,9 @@ public final class SubjectCache<V> {
     /** The value of a subject, or null when it is not known or out of date. */
     public V get(SubjectTree<?> tree, byte[] bytes, int offset, int length, int hash) {
         int index = SubjectHash.mix(hash) & (entries.length - 1);
-        Entry<V> entry = entries[index];
+        Entry<V> entry = hashes[index] == hash ? entries[index] : null;
         if (entry == null || !entry.is(bytes, offset, length, hash)) {
-            entry = entries[index ^ 1];
+            entry = hashes[index ^ 1] == hash ? entries[index ^ 1] : null;
             if (entry == null || !entry.is(bytes, offset, length, hash)) {
                 return null;
             }
@@ -59,11 +67,25 @@ public final class SubjectCache<V> {
 
     /** Remembers a value; {@code stamp} must have been taken before it was worked out. */
     public void put(byte[] bytes, int offset, int length, int hash, int subjectClass, long stamp, V value) {
+        if (turnedAway != null && turnsAway(hash)) {
+            return;
+        }
         byte[] subject = Arrays.copyOfRange(bytes, offset, offset + length);
         place(new Entry<>(subject, hash, subjectClass, stamp, value));
         if (evictions > entries.length && entries.length < LARGEST) {
             grow();
         }
+    }
+
+    /** Notes a subject that is new. Two ways here too: two that take turns must not keep each other out. */
+    private boolean turnsAway(int hash) {
+        int home = SubjectHash.mix(hash) & (LARGEST - 1);
+        if (hashes[home] == hash || turnedAway[home] == hash || turnedAway[home ^ 1] == hash) {
+            return false;
+        }
+        turnedAway[home ^ 1] = turnedAway[home];
+        turnedAway[home] = hash;
+        return true;
     }
 
     private void place(Entry<V> entry) {
@@ -79,13 +101,17 @@ public final class SubjectCache<V> {
                 evictions++;
             }
             entries[index ^ 1] = first;
+            hashes[index ^ 1] = first.hash;
         }
         entries[index] = entry;
+        hashes[index] = entry.hash;
     }
 
     private void grow() {
         Entry<V>[] old = entries;
         entries = newEntries(old.length * 4);
+        hashes = new int[entries.length];
+        turnedAway = entries.length == LARGEST ? new int[LARGEST] : null;
         used = 0;
         for (Entry<V> entry : old) {
             if (entry != null) {

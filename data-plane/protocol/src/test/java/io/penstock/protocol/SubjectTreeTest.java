@@ -184,6 +184,34 @@ class SubjectTreeTest {
     }
 
     @Test
+    void aFloodOfInboxesPushesOutNoSubjectThatComesAgain() {
+        SubjectCache<String> cache = new SubjectCache<>();
+        for (int i = 0; i < 10_000; i++) {
+            look(cache, "_INBOX.early." + i);
+        }
+        look(cache, "orders.new");
+        look(cache, "orders.new");
+
+        for (int i = 0; i < 50_000; i++) {
+            look(cache, "_INBOX.late." + i);
+        }
+
+        assertThat(look(cache, "orders.new")).isTrue();
+    }
+
+    /** As the router does; whether the subject was known. */
+    private boolean look(SubjectCache<String> cache, String text) {
+        byte[] subject = text.getBytes(StandardCharsets.ISO_8859_1);
+        int hash = SubjectHash.of(subject, 0, subject.length);
+        if (cache.get(tree, subject, 0, subject.length, hash) != null) {
+            return true;
+        }
+        int kind = SubjectTree.classOf(subject, 0, subject.length);
+        cache.put(subject, 0, subject.length, hash, kind, tree.stamp(kind), text);
+        return false;
+    }
+
+    @Test
     void neverLosesASubscriberThatStaysWhileOthersComeAndGo() throws Exception {
         List<Reader> staying = new ArrayList<>();
         for (int i = 0; i < 6; i++) {

@@ -68,6 +68,10 @@ final class Route {
         if (match.isEmpty()) {
             return NOWHERE;
         }
+        if (match.plain().length == 1 && match.queues().length == 0 && takesAsItIs(account, match.plain()[0])) {
+            // An answer on its way to an inbox: each has a subject of its own, so no cache spares this.
+            return new Route(new Hop[] {new Hop(match.plain()[0], null)}, NO_GROUPS, NO_NODES);
+        }
         String subject = new String(bytes, offset, length, StandardCharsets.ISO_8859_1);
         Builder builder = new Builder(account, subject);
         for (Sub sub : match.plain()) {
@@ -79,6 +83,10 @@ final class Route {
             }
         }
         return builder.build();
+    }
+
+    private static boolean takesAsItIs(LocalAccount account, Sub sub) {
+        return sub.account == account && !sub.isRemote() && sub.filter == null && sub.rewrite == null;
     }
 
     /** Sorts subscriptions out. Groups of one name are one group, whatever their members' patterns. */

@@ -196,11 +196,12 @@ final class RaftLog implements RaftGroup, Delivery.Taker, Proposal.Hearer {
 
     @Override
     public void endOfRun() {
-        if (idleLeader()) {
-            life.committed();
-        }
         if (role != Role.STOPPED) {
             machine.applied(applied);
+        }
+        // Only now: what the state machine has just proposed tells the followers by itself.
+        if (idleLeader()) {
+            life.committed();
         }
     }
 

@@ -78,12 +78,15 @@ public final class FileDisk implements Disk {
 
     @Override
     public long usableSpace(Path path) throws IOException {
-        return Files.getFileStore(path).getUsableSpace();
+        // Asked five times a second, and a FileStore reads the table of all mounts. File tells a failure as 0.
+        long bytes = path.toFile().getUsableSpace();
+        return bytes > 0 ? bytes : Files.getFileStore(path).getUsableSpace();
     }
 
     @Override
     public long totalSpace(Path path) throws IOException {
-        return Files.getFileStore(path).getTotalSpace();
+        long bytes = path.toFile().getTotalSpace();
+        return bytes > 0 ? bytes : Files.getFileStore(path).getTotalSpace();
     }
 
     @Override
