@@ -2,11 +2,9 @@ package io.penstock.broker.engine;
 
 import io.netty.channel.Channel;
 import io.penstock.broker.ClosedReason;
-import io.penstock.broker.auth.Secrets;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.ClusterView;
 import io.penstock.broker.route.NodeDescription;
-import io.penstock.broker.route.NodeTls;
 import io.penstock.broker.route.RouteAddress;
 import io.penstock.broker.route.RouteInfo;
 import io.penstock.broker.route.RouteSlots;
@@ -19,7 +17,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -53,9 +50,8 @@ final class Mesh implements ClusterView {
     private volatile boolean stopped;
     private volatile boolean lameDuck;
     private volatile InetSocketAddress address;
-    private volatile NodeTls tls;
+    private volatile Admission admission;
     private volatile RouteInfo info;
-    private volatile String dialSecret;
     private volatile int expected;
     /** Whether there has ever been another node. */
     private volatile boolean metOthers;
@@ -96,17 +92,8 @@ final class Mesh implements ClusterView {
         return counters;
     }
 
-    NodeTls tls() {
-        return tls;
-    }
-
     RouteInfo info() {
         return info;
-    }
-
-    /** The secret shown to nodes whose address names none. */
-    String dialSecret() {
-        return dialSecret;
     }
 
     InetSocketAddress address() {
@@ -119,7 +106,7 @@ final class Mesh implements ClusterView {
     Future<Void> start() {
         ClusterOptions cluster = options();
         try {
-            load(cluster);
+            admission = Admission.of(cluster);
         } catch (IllegalArgumentException e) {
             return Future.failedFuture(e);
         }
@@ -139,22 +126,9 @@ final class Mesh implements ClusterView {
         var _ = lane.loop.scheduleAtFixedRate(this::gossipAll, gossip, gossip, TimeUnit.MILLISECONDS);
     }
 
-    private void load(ClusterOptions cluster) {
-        tls = NodeTls.of(cluster);
-        String secret = cluster.password();
-        if (secret != null && Secrets.isHashed(secret)) {
-            secret = cluster.routes().stream()
-                    .map(RouteAddress::password)
-                    .filter(Objects::nonNull)
-                    .findFirst()
-                    .orElse(null);
-        }
-        dialSecret = secret;
-    }
-
     /** Takes over options that may change; the engine has them already. */
     void reload() {
-        load(options());
+        admission = Admission.of(options());
         refreshInfo();
         lane.loop.execute(() -> {
             dials.configure(options().routes());
@@ -203,7 +177,7 @@ final class Mesh implements ClusterView {
             return false;
         }
         ClientListener.tune(channel);
-        RouteConnection route = new RouteConnection(this, on, channel, options(), dial);
+        RouteConnection route = new RouteConnection(this, on, channel, admission, dial);
         connections.add(route);
         var _ = route.ended.thenRun(() -> {
             connections.remove(route);

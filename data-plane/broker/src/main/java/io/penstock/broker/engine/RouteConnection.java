@@ -58,11 +58,16 @@ final class RouteConnection extends Wire {
     /** Completes when everything it held is given up. */
     final CompletableFuture<Void> ended = new CompletableFuture<>();
 
-    RouteConnection(Mesh mesh, LoopLane lane, Channel channel, ClusterOptions options, RouteDial dial) {
-        super(mesh.engine(), lane, channel, options.pingInterval().toNanos(), options.pingMax());
+    RouteConnection(Mesh mesh, LoopLane lane, Channel channel, Admission admission, RouteDial dial) {
+        super(
+                mesh.engine(),
+                lane,
+                channel,
+                admission.options().pingInterval().toNanos(),
+                admission.options().pingMax());
         this.mesh = mesh;
         this.id = mesh.engine().nextId();
-        this.options = options;
+        this.options = admission.options();
         this.solicited = dial != null;
         InetSocketAddress peer = (InetSocketAddress) channel.remoteAddress();
         this.host = peer.getAddress().getHostAddress();
@@ -70,7 +75,7 @@ final class RouteConnection extends Wire {
         this.headers = true;
         this.feed = new InterestFeed(this);
         this.interest = new RemoteInterest(this);
-        this.session = new RouteSession(this, dial);
+        this.session = new RouteSession(this, admission, dial);
         backpressure.apply(engine.options().maxPending() * PENDING_FACTOR);
         applyTrace();
         LOG.info("{}:{} - rid:{} - Route connection created", host, port, id);

@@ -66,6 +66,7 @@ final class RouteSession implements RouteSink {
     private final RouteInfo said;
 
     private final NodeTls tls;
+    private final String dialSecret;
 
     private final RouteParser parser;
     private final AccountTable accounts;
@@ -83,13 +84,14 @@ final class RouteSession implements RouteSink {
 
     private final AtomicLong inBytes = new AtomicLong();
 
-    RouteSession(RouteConnection route, RouteDial dial) {
+    RouteSession(RouteConnection route, Admission admission, RouteDial dial) {
         this.route = route;
         this.engine = route.engine;
         this.mesh = route.mesh;
         this.dial = dial;
         this.said = mesh.info();
-        this.tls = mesh.tls();
+        this.tls = admission.tls();
+        this.dialSecret = admission.dialSecret();
         this.parser = new RouteParser(this, engine.options().maxControlLine() * LINE_FACTOR);
         this.accounts = new AccountTable(engine.registry());
     }
@@ -214,7 +216,7 @@ final class RouteSession implements RouteSink {
         String password = dial.address().password();
         if (user == null) {
             user = options().user();
-            password = mesh.dialSecret();
+            password = dialSecret;
         }
         RouteConnect connect = new RouteConnect(
                 engine.identity().id(), said.node().cluster(), said.dynamicCluster(), user, password, false);
