@@ -221,6 +221,24 @@ class RealBrokerTest extends ApiTest {
                 .isEqualTo("0");
     }
 
+    @Test
+    void letsGoOfANodeThatFellSilentAndDialsAnew() throws Exception {
+        Tenant tenant = Tenant.signedUp(base, "silence");
+        String streams = tenant.accountPath() + "/streams";
+        assertThat(tenant.api().get(streams).status()).isEqualTo(200);
+
+        RealBrokerResource.silent(true);
+        try {
+            Await.until(Duration.ofSeconds(60), () -> {
+                Answer answer = tenant.api().get(streams);
+                return answer.text("detail").contains("cannot be reached") ? answer : null;
+            });
+        } finally {
+            RealBrokerResource.silent(false);
+        }
+        Await.until(Duration.ofSeconds(60), () -> tenant.api().get(streams).status() == 200 ? streams : null);
+    }
+
     private static Answer credential(Tenant tenant, String name) {
         Answer made = tenant.api()
                 .post(

@@ -109,6 +109,13 @@ public final class TestingNatsServer implements AutoCloseable {
         return Files.readString(log);
     }
 
+    /** Stops or continues the process: a stopped one is silent with its connections open, as a host that vanished. */
+    public void silent(boolean silent) throws IOException, InterruptedException {
+        new ProcessBuilder("kill", silent ? "-STOP" : "-CONT", Long.toString(process.pid()))
+                .start()
+                .waitFor();
+    }
+
     private void awaitListening() throws IOException {
         long deadline = System.nanoTime() + START_LIMIT.toNanos();
         while (System.nanoTime() < deadline && process.isAlive()) {

@@ -83,6 +83,19 @@ class ReferenceClusterTest {
                 .untilAsserted(() -> assertThat(system.lookup(publicKey)).containsExactly(after, after));
     }
 
+    @Test
+    void claimsGoThroughAnotherNodeWhenItsOwnFallsSilent() throws Exception {
+        first.silent(true);
+        try {
+            Answer created = controlPlane.put("/accounts/" + account, Wishes.account(1, "acme", "active"));
+            await().atMost(LIMIT)
+                    .untilAsserted(() -> assertThat(resolverFile("n2", created.text("public_key")))
+                            .exists());
+        } finally {
+            first.silent(false);
+        }
+    }
+
     private void awaitSynced() {
         await().atMost(LIMIT)
                 .untilAsserted(() -> assertThat(

@@ -38,7 +38,7 @@ import org.jboss.logging.Logger;
 
 /**
  * One connection an account, with a credential of ten minutes that account-service gives for this purpose. A connection is replaced
- * before its credential ends and closed when it was idle for two minutes. Thread-safe.
+ * before its credential ends or when its node is silent for 6 to 8 s, and closed when it was idle for two minutes. Thread-safe.
  */
 @ApplicationScoped
 public class NatsBroker implements Broker {
@@ -51,6 +51,10 @@ public class NatsBroker implements Broker {
     private static final Duration IDLE = Duration.ofMinutes(2);
     private static final Duration CONNECT = Duration.ofSeconds(3);
     private static final Duration ANSWER = Duration.ofSeconds(5);
+    /** A host that vanishes closes no connection; by the client's default it would be missed after six minutes. */
+    private static final Duration PING_INTERVAL = Duration.ofSeconds(2);
+
+    private static final int PINGS_UNANSWERED = 3;
     private static final Duration FIRST_NODE = Duration.ofMillis(700);
     private static final Duration NEXT_NODE = Duration.ofMillis(100);
     private static final int NOBODY_ATTEMPTS = 10;
@@ -261,6 +265,8 @@ public class NatsBroker implements Broker {
                         credential.jwt().toCharArray(), credential.seed().toCharArray()))
                 .connectionName("penstock-control-plane")
                 .connectionTimeout(CONNECT)
+                .pingInterval(PING_INTERVAL)
+                .maxPingsOut(PINGS_UNANSWERED)
                 .noReconnect()
                 .noEcho()
                 .errorListener(new QuietErrors())

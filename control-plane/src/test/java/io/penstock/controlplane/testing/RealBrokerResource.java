@@ -24,6 +24,7 @@ public final class RealBrokerResource implements QuarkusTestResourceLifecycleMan
 
     private static volatile int nodePort;
     private static volatile Path node;
+    private static volatile long nodePid;
 
     private EmbeddedPostgres database;
     private Process accountService;
@@ -35,6 +36,13 @@ public final class RealBrokerResource implements QuarkusTestResourceLifecycleMan
 
     public static Path node() {
         return node;
+    }
+
+    /** Stops or continues the node: a stopped one is silent with its connections open, as a host that vanished. */
+    public static void silent(boolean silent) throws IOException, InterruptedException {
+        new ProcessBuilder("kill", silent ? "-STOP" : "-CONT", Long.toString(nodePid))
+                .start()
+                .waitFor();
     }
 
     @Override
@@ -51,6 +59,7 @@ public final class RealBrokerResource implements QuarkusTestResourceLifecycleMan
             Await.until(PATIENCE, () -> Files.exists(folder.resolve("bootstrap/operator.conf")) ? folder : null);
             Await.until(PATIENCE, () -> listens(servicePort) ? folder : null);
             broker = startNode(folder);
+            nodePid = broker.pid();
             Await.until(PATIENCE, () -> listens(nodePort) ? folder : null);
             return Map.of(
                     "penstock.account-service.url", "http://127.0.0.1:" + servicePort,

@@ -30,6 +30,10 @@ public class SystemConnection implements NodeClaims {
     private static final Duration PING_LIMIT = Duration.ofSeconds(2);
     /** After an answer, how long another node may take to answer a ping. */
     private static final Duration PING_QUIET = Duration.ofMillis(300);
+    /** A host that vanishes closes no connection; by the client's default, revocations would wait for six minutes. */
+    private static final Duration KEEP_ALIVE = Duration.ofSeconds(2);
+
+    private static final int PINGS_UNANSWERED = 3;
 
     private final SystemUser user;
     private final ServiceConfig config;
@@ -84,6 +88,8 @@ public class SystemConnection implements NodeClaims {
                 .servers(config.broker().urls().toArray(String[]::new))
                 .connectionName("penstock account-service")
                 .authHandler(new SystemLogin(user))
+                .pingInterval(KEEP_ALIVE)
+                .maxPingsOut(PINGS_UNANSWERED)
                 .maxReconnects(-1)
                 .reconnectWait(config.broker().reconnectWait())
                 .connectionTimeout(Duration.ofSeconds(5))
