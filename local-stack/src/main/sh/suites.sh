@@ -2,15 +2,16 @@
 . "$ROOT/local-stack/src/main/sh/tools.sh"
 . "$ROOT/local-stack/src/main/sh/terraform.sh"
 
-SUITES="quick wire faults console acceptance e2e chaos shots terraform"
+SUITES="quick wire provider services faults console acceptance e2e chaos shots terraform"
 
 suite_help() {
   cat <<'EOF'
-Usage: ./penstock test [SUITE ...]      without a name: all, as CI does; ONE+OTHER runs two side by side
+Usage: ./penstock test [SUITE ...]      without a name: all, as CI does; A+B+C runs B, then C, beside A
 
-  quick     gates (format, Error Prone, lint) and unit, property and simulation tests of every Java module and of
-            the Terraform provider against a server by the API document
+  quick     gates (format, Error Prone, lint) and unit, property and simulation tests of every Java module
   wire      real clients and tools against a real node; the same rows against nats-server
+  provider  gates and tests of the Terraform provider, against a server by the API document
+  services  the control plane against the real identity provider, account-service and node
   faults    SIGKILL, power loss, bit flips, full disks
   console   type check, lint, unit and component tests of the web console
   acceptance the Terraform provider's kinds, kills and secrets against the real stack, with the newest Terraform
@@ -27,7 +28,9 @@ EOF
 
 
 # What it has built serves the other suites: building again would replace jars under those that run beside it.
-suite_quick() { build_console; mvn_run --fail-at-end -T 2 install; all_built; provider_gates; provider_unit; }
+suite_quick() { build_console; mvn_run --fail-at-end -T 2 install; all_built; }
+
+suite_provider() { provider_gates; provider_unit; }
 
 # What the provider's sources have to pass.
 provider_gates() {
@@ -128,10 +131,13 @@ has_networks() {
 
 suite_console() { build_console; (cd "$ROOT/web-console" && npm test); }
 
+suite_services() {
+  build_all
+  mvn_run -Dquick -pl control-plane -Dtest.included.tags=e2e -Dtest.excluded.tags= dependency:copy@keycloak surefire:test
+}
+
 suite_e2e() {
   install_go_tools; install_browser; install_clients; build_all
-  # The control plane against the real identity provider, account-service and node.
-  mvn_run -Dquick -pl control-plane -Dtest.included.tags=e2e -Dtest.excluded.tags= test
   (cd "$ROOT/local-stack/e2e" && npm test)
 }
 
@@ -150,26 +156,27 @@ ended() {
   [ "$2" -eq 0 ] || { FAILED="$FAILED $1"; say "=== $1 FAILED"; }
 }
 
-# $1: a suite, or two as "one+other": the other runs beside the one, and what it says comes behind. No suite is run inside
-# `if` or `||`: that would switch errexit off within it.
+# $1: a suite, or several as "one+other+third": the others run in turn beside the first, and what they say comes behind. No
+# suite is run inside `if` or `||`: that would switch errexit off within it.
 run_suite() {
-  local one=${1%+*} other=${1#*+} log=
-  if [ "$one" != "$other" ]; then
-    log=$(mktemp "${TMPDIR:-/tmp}/penstock-test.XXXXXX")
-    (set -e; "suite_$other") >"$log" 2>&1 &
-  fi
-  say "=== $one, after $((SECONDS / 60)) min $((SECONDS % 60)) s"
+  local first=${1%%+*} others logs other
+  others=${1#"$first"}
+  logs=$(mktemp -d "${TMPDIR:-/tmp}/penstock-test.XXXXXX")
+  say "=== $1, after $((SECONDS / 60)) min $((SECONDS % 60)) s"
   set +e
-  (set -e; "suite_$one")
-  ended "$one" $?
-  if [ -n "$log" ]; then
-    wait $!
-    local code=$?
+  for other in ${others//+/ }; do
+    (set -e; "suite_$other") >"$logs/$other" 2>&1
+    echo $? >"$logs/$other.code"
+  done &
+  (set -e; "suite_$first")
+  ended "$first" $?
+  wait $!
+  for other in ${others//+/ }; do
     say "=== $other"
-    cat "$log"
-    rm -f "$log"
-    ended "$other" $code
-  fi
+    cat "$logs/$other"
+    ended "$other" "$(cat "$logs/$other.code")"
+  done
+  rm -r "$logs"
   set -e
 }
 
@@ -177,8 +184,8 @@ run_suites() {
   local suite
   FAILED=
   case ${1:-} in -h | --help) suite_help; return 0 ;; esac
-  # Faults, acceptance and chaos wait for processes most of the time.
-  [ $# -gt 0 ] || set -- quick wire faults+acceptance e2e console+chaos
+  # Wire, faults, acceptance and chaos wait for processes most of the time.
+  [ $# -gt 0 ] || set -- quick wire+provider+services faults+acceptance e2e console+chaos
   for suite in ${*//+/ }; do
     case " $SUITES " in *" $suite "*) ;; *) say "penstock: there is no suite \"$suite\""; suite_help >&2; exit 2 ;; esac
   done
