@@ -192,14 +192,17 @@ final class ScaleCommand implements Callable<Integer> {
         return "";
     }
 
+    /** Twice: what was just made is still being written to its files in the first. */
     private static void idle(Cluster cluster) throws IOException {
         LockSupport.parkNanos(Duration.ofSeconds(5).toNanos());
-        long cpu = cluster.cpuNanos();
-        long begin = System.nanoTime();
-        LockSupport.parkNanos(Duration.ofSeconds(IDLE_SECONDS).toNanos());
-        System.out.printf(
-                "  idle CPU over %d s, all nodes: %.1f %% of a core%n",
-                IDLE_SECONDS, 100.0 * (cluster.cpuNanos() - cpu) / (System.nanoTime() - begin));
+        for (String which : List.of("first", "next")) {
+            long cpu = cluster.cpuNanos();
+            long begin = System.nanoTime();
+            LockSupport.parkNanos(Duration.ofSeconds(IDLE_SECONDS).toNanos());
+            System.out.printf(
+                    "  idle CPU over the %s %d s, all nodes: %.1f %% of a core%n",
+                    which, IDLE_SECONDS, 100.0 * (cluster.cpuNanos() - cpu) / (System.nanoTime() - begin));
+        }
     }
 
     private static void footprint(Cluster cluster, Side of, String when) throws IOException, InterruptedException {

@@ -91,6 +91,22 @@ class NodeLimitsTest {
     }
 
     @Test
+    void consumersCountAsAssetsByTheReplicasTheyHaveNow() {
+        TestingMembers cluster = formed(3, new NodeLimits(-1, -1, 9));
+        cluster.create("S", 3, "");
+        cluster.createConsumer("S", "a", "\"num_replicas\":1");
+        cluster.nodes.run(2 * SECOND);
+        assertThat(cluster.members.values())
+                .allMatch(m -> m.cluster.reports().hosted().haAssets() == 1);
+
+        assertThat(error(cluster.createConsumer("S", "a", "\"num_replicas\":3")))
+                .isZero();
+        cluster.nodes.run(2 * SECOND);
+        assertThat(cluster.members.values())
+                .allMatch(m -> m.cluster.reports().hosted().haAssets() == 2);
+    }
+
+    @Test
     void aStreamThatMovesIsNoFurtherAssetOfNodesThatHaveIt() {
         TestingMembers cluster = formed(4, new NodeLimits(-1, -1, 1));
         String node = cluster.create("S", 3, "").at("/cluster/leader").asText();

@@ -2,8 +2,6 @@ package io.penstock.jetstream.cluster;
 
 import io.penstock.jetstream.runtime.Engine;
 import io.penstock.jetstream.runtime.Host;
-import io.penstock.jetstream.state.ConsumerRules;
-import io.penstock.jetstream.state.ConsumerState;
 import io.penstock.jetstream.state.StreamMachine;
 
 /** Counts what {@code max_ha_assets} limits: streams and consumers with more than one replica. */
@@ -25,11 +23,7 @@ final class HaAssets {
     static int consumers(Engine engine) {
         int consumers = 0;
         for (StreamMachine stream : engine.streams().all()) {
-            for (ConsumerState consumer : stream.consumers()) {
-                if (ConsumerRules.replicas(consumer.config(), stream.config()) > 1) {
-                    consumers++;
-                }
-            }
+            consumers += stream.replicatedConsumers();
         }
         return consumers;
     }

@@ -2,6 +2,7 @@ package io.penstock.jetstream.state;
 
 import io.penstock.protocol.jetstream.ConsumerAction;
 import io.penstock.protocol.jetstream.ConsumerConfig;
+import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.Collection;
 import java.util.TreeMap;
 import org.agrona.collections.Int2ObjectHashMap;
@@ -12,6 +13,11 @@ final class StreamConsumers {
     private final TreeMap<String, ConsumerState> byName = new TreeMap<>();
     private final Int2ObjectHashMap<ConsumerState> byId = new Int2ObjectHashMap<>();
     private int nextId = 1;
+
+    /** The stream's configuration that {@link #replicated} was counted under; null when consumers have changed since. */
+    private StreamConfig countedUnder;
+
+    private int replicated;
 
     StreamConsumers(StreamMachine stream) {
         this.stream = stream;
@@ -26,7 +32,21 @@ final class StreamConsumers {
         return byName.values();
     }
 
+    /** How many have more than one replica. Asked of every stream each second, so it is counted once for a change. */
+    int replicated() {
+        StreamConfig config = stream.config();
+        if (!config.equals(countedUnder)) {
+            replicated = (int) byName.values().stream()
+                    .filter(consumer -> ConsumerRules.replicas(consumer.config(), config) > 1)
+                    .count();
+        }
+        // Also when equal: the same object is compared at once.
+        countedUnder = config;
+        return replicated;
+    }
+
     void clear() {
+        countedUnder = null;
         byName.clear();
         byId.clear();
     }
@@ -84,6 +104,7 @@ final class StreamConsumers {
     void configure(ConsumerState consumer, ConsumerConfig next) {
         ConsumerConfig before = consumer.config();
         consumer.configure(next);
+        countedUnder = null;
         stream.touched();
         stream.events().consumerChanged(consumer, before);
         if (!ConsumerState.filterOf(before).patterns().equals(consumer.filter().patterns())) {
@@ -94,6 +115,7 @@ final class StreamConsumers {
     private void register(ConsumerState state) {
         byName.put(state.name(), state);
         byId.put(state.id(), state);
+        countedUnder = null;
     }
 
     /** Removes a consumer; answers whether it was there. */
@@ -103,6 +125,7 @@ final class StreamConsumers {
             return false;
         }
         byId.remove(state.id());
+        countedUnder = null;
         stream.touched();
         stream.events().consumerRemoved(state);
         RetentionRules.sweepInterest(stream);

@@ -369,6 +369,11 @@ public final class StreamMachine implements Checkpointed {
         return consumers.all();
     }
 
+    /** How many of the consumers have more than one replica. */
+    public int replicatedConsumers() {
+        return consumers.replicated();
+    }
+
     // --- the rest ---------------------------------------------------------------------------------------------
 
     /** Something that belongs into the next checkpoint has changed. */
