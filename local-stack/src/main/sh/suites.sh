@@ -184,8 +184,8 @@ run_suites() {
   local suite
   FAILED=
   case ${1:-} in -h | --help) suite_help; return 0 ;; esac
-  # Wire, faults, acceptance and chaos wait for processes most of the time.
-  [ $# -gt 0 ] || set -- quick wire+provider+services faults+acceptance e2e console+chaos
+  # Wire, faults, acceptance, e2e and chaos wait for processes most of the time.
+  [ $# -gt 0 ] || set -- quick wire+provider+services faults+acceptance e2e+console+chaos
   for suite in ${*//+/ }; do
     case " $SUITES " in *" $suite "*) ;; *) say "penstock: there is no suite \"$suite\""; suite_help >&2; exit 2 ;; esac
   done
