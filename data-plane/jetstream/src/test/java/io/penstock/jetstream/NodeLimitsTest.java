@@ -91,6 +91,18 @@ class NodeLimitsTest {
     }
 
     @Test
+    void consumersAskedForAtOnceGetNoMorePlacesThanThereAre() {
+        TestingMembers cluster = formed(3, new NodeLimits(-1, -1, 3));
+        cluster.create("S", 3, "");
+        assertThat(cluster.createConsumersAtOnce("S", "a", "a", "b", "c", "d"))
+                .map(Answers::error)
+                .containsExactlyInAnyOrder(0, 0, 0, 10023, 10023);
+
+        cluster.api("CONSUMER.DELETE.S.a", "");
+        assertThat(error(cluster.createConsumer("S", "c", ""))).isZero();
+    }
+
+    @Test
     void consumersCountAsAssetsByTheReplicasTheyHaveNow() {
         TestingMembers cluster = formed(3, new NodeLimits(-1, -1, 9));
         cluster.create("S", 3, "");

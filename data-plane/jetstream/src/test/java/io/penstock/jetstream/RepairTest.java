@@ -79,6 +79,16 @@ class RepairTest {
     }
 
     @Test
+    void aFollowerThatRemovedAnotherMessageOfTheSameSizeIsFoundOut() {
+        Node follower = nodes.nodes.get(nodes.follower());
+        nodes.nodes.values().forEach(node -> machine(node).remove(node.equals(follower) ? 20 : 17, null, false));
+        compare();
+        assertEqualReplicas();
+        assertThat(follower.host.repairCounts().repaired()).isEqualTo(1);
+        assertThat(machine(follower).store().load(20)).isNotNull();
+    }
+
+    @Test
     void aLeaderThatDiffersLetsAnotherLeadAndFetchesACopy() {
         Node leader = nodes.awaitLeader();
         machine(leader).store().remove(17, false);

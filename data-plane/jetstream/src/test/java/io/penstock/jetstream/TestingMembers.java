@@ -383,10 +383,27 @@ final class TestingMembers {
     }
 
     JsonNode createConsumer(String stream, String name, String more) {
-        return api(
-                "CONSUMER.CREATE." + stream + "." + name,
-                "{\"stream_name\":\"%s\",\"config\":{\"durable_name\":\"%s\"%s}}"
-                        .formatted(stream, name, more.isEmpty() ? "" : "," + more));
+        return api("CONSUMER.CREATE." + stream + "." + name, consumer(stream, name, more));
+    }
+
+    /** Asks for all these consumers in the same moment; the answers that come within a second. */
+    List<JsonNode> createConsumersAtOnce(String stream, String... names) {
+        String inbox = "_INBOX." + ++inboxes;
+        List<JsonNode> answers = new ArrayList<>();
+        InternalClient asking = router.client("outside");
+        var subscription = asking.subscribe(inbox, m -> answers.add(TestingNode.json(Message.of(m))));
+        for (String name : names) {
+            byte[] body = consumer(stream, name, "").getBytes(StandardCharsets.UTF_8);
+            asking.publish("$JS.API.CONSUMER.CREATE." + stream + "." + name, inbox, TestingNode.headers(), body);
+        }
+        nodes.run(SECOND);
+        subscription.close();
+        return answers;
+    }
+
+    private static String consumer(String stream, String name, String more) {
+        return "{\"stream_name\":\"%s\",\"config\":{\"durable_name\":\"%s\"%s}}"
+                .formatted(stream, name, more.isEmpty() ? "" : "," + more);
     }
 
     /** Gives the account these limits on the nodes that run. */

@@ -5,7 +5,6 @@ import io.penstock.jetstream.JetStreamOptions;
 import io.penstock.jetstream.runtime.AccountRuntime;
 import io.penstock.jetstream.runtime.ApiCall;
 import io.penstock.jetstream.runtime.ConsumerRuntime;
-import io.penstock.jetstream.runtime.Engine;
 import io.penstock.jetstream.runtime.StreamRuntime;
 import io.penstock.jetstream.state.ByteWriter;
 import io.penstock.jetstream.state.ConsumerRules;
@@ -31,6 +30,7 @@ final class ConsumerChanges {
     private static final String CREATED = "consumer_create_response";
 
     private final JetStreamOptions options;
+    private final ComingHaAssets coming = new ComingHaAssets();
 
     ConsumerChanges(JetStreamOptions options) {
         this.options = options;
@@ -110,9 +110,9 @@ final class ConsumerChanges {
         ConsumerAction action = request.action() == null ? ConsumerAction.CREATE_OR_UPDATE : request.action();
         int limit = tiers.mostWith(stream.machine(), config);
         boolean exists = precheck(stream, id, config, action, limit);
-        checkHaAssets(stream, id, config);
         ByteWriter body =
                 new ByteWriter(512).text(id).text(action.wire()).varint(limit).block(JetStreamJson.write(config));
+        Runnable arrived = coming.admit(stream, id, config);
         stream.engine().propose(RecordType.CONSUMER_PUT, stream.id(), body.toBytes(), result -> {
             if (result instanceof StreamSet.Refused refused) {
                 Responder.refused(call, CREATED, refused);
@@ -127,6 +127,7 @@ final class ConsumerChanges {
             account.advisories()
                     .consumer("CREATED", stream.machine().config().name(), id, exists ? "update" : "create");
         });
+        stream.engine().afterPending(arrived);
     }
 
     /** Says at once what the log would say later; answers whether there is such a consumer. */
@@ -145,18 +146,6 @@ final class ConsumerChanges {
             throw JsError.CONSUMER_NAME_EXIST.raise();
         }
         return true;
-    }
-
-    /** A consumer that comes to have replicas is one more asset of each node of its stream. */
-    private static void checkHaAssets(StreamRuntime stream, String name, ConsumerConfig config) {
-        StreamConfig parent = stream.machine().config();
-        ConsumerState existing = stream.machine().consumer(name);
-        boolean adds = ConsumerRules.replicas(config, parent) > 1
-                && (existing == null || ConsumerRules.replicas(existing.config(), parent) <= 1);
-        Engine engine = stream.engine();
-        if (adds && engine.replicated() && !engine.host().assignments().takesHaAsset(engine.group())) {
-            throw JsError.INSUFFICIENT_RESOURCES.raise();
-        }
     }
 
     private static String freeName(StreamRuntime stream, Random random) {

@@ -30,6 +30,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -370,8 +371,8 @@ public final class ClusterNode implements ClusterMember {
     }
 
     @Override
-    public boolean takesHaAsset(String group) {
-        return nodes.takesHaAsset(group);
+    public boolean takesHaAsset(String group, ToIntFunction<String> coming) {
+        return nodes.takesHaAsset(group, coming);
     }
 
     @Override

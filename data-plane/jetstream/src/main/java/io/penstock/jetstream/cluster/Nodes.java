@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToIntFunction;
 
 /** The nodes of the cluster as placement sees them: metadata, links and what they told last. */
 final class Nodes {
@@ -77,11 +78,12 @@ final class Nodes {
         return assets;
     }
 
-    /** Whether every node of a group may carry one more replicated stream or consumer. */
-    boolean takesHaAsset(String group) {
+    /** Whether every node of a group may carry one more replicated consumer, beside those on their way to it. */
+    boolean takesHaAsset(String group, ToIntFunction<String> coming) {
         return settings.maxHaAssets() <= 0
                 || machine.state().replicas(group).stream()
-                        .allMatch(node -> haAssets(node, status(node)) < settings.maxHaAssets());
+                        .allMatch(node ->
+                                haAssets(node, status(node)) + coming.applyAsInt(node) < settings.maxHaAssets());
     }
 
     /** Whether every node of a group can reserve so many bytes beyond the {@code max_bytes} of all its streams. */

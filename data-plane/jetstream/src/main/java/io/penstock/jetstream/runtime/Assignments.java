@@ -6,6 +6,7 @@ import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
 
 /** What the cluster's metadata says of streams, as far as this node has heard. Asked on the loop. */
 public interface Assignments {
@@ -46,8 +47,12 @@ public interface Assignments {
         return List.of();
     }
 
-    /** Whether every node of a group may carry one more consumer with replicas. */
-    default boolean takesHaAsset(String group) {
+    /**
+     * Whether every node of a group may carry one more consumer with replicas.
+     *
+     * @param coming how many are on their way to a node, by its name
+     */
+    default boolean takesHaAsset(String group, ToIntFunction<String> coming) {
         return true;
     }
 

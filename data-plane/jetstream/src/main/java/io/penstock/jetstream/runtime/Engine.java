@@ -469,7 +469,7 @@ public final class Engine implements ReplicatedLog.StateMachine, StreamSet.Liste
      * Runs this when everything proposed before it is applied: who publishes without asking for an acknowledgement and
      * then reads finds what was published.
      */
-    void afterPending(Runnable action) {
+    public void afterPending(Runnable action) {
         batcher.afterPending(action);
     }
 

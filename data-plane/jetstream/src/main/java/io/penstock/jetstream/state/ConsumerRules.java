@@ -34,6 +34,11 @@ public final class ConsumerRules {
         return fleeting ? 1 : stream.numReplicas();
     }
 
+    /** Whether a consumer counts towards limits: those that the server makes for its own ends do not. */
+    public static boolean counts(ConsumerConfig consumer) {
+        return !consumer.direct() && !consumer.sourcing();
+    }
+
     /** How many of a stream's consumers count towards limits and are of some kind. */
     public static long count(StreamMachine stream, Predicate<ConsumerConfig> kind) {
         return stream.consumers().stream()
@@ -46,7 +51,7 @@ public final class ConsumerRules {
         if (action == ConsumerAction.UPDATE) {
             throw JsError.CONSUMER_DOES_NOT_EXIST.raise();
         }
-        if (config.direct() || config.sourcing()) {
+        if (!counts(config)) {
             return;
         }
         long counted = count(stream, any -> true);

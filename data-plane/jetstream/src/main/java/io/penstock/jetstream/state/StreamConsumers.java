@@ -32,13 +32,11 @@ final class StreamConsumers {
         return byName.values();
     }
 
-    /** How many have more than one replica. Asked of every stream each second, so it is counted once for a change. */
+    /** How many of those that count towards limits have more than one replica. Asked of every stream each second, so it is counted once for a change. */
     int replicated() {
         StreamConfig config = stream.config();
         if (!config.equals(countedUnder)) {
-            replicated = (int) byName.values().stream()
-                    .filter(consumer -> ConsumerRules.replicas(consumer.config(), config) > 1)
-                    .count();
+            replicated = (int) ConsumerRules.count(stream, consumer -> ConsumerRules.replicas(consumer, config) > 1);
         }
         // Also when equal: the same object is compared at once.
         countedUnder = config;

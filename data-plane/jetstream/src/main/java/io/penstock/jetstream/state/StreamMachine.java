@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.util.Collection;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
+import org.agrona.collections.Hashing;
 
 /**
  * One stream with its consumers: the same records in the same order with the same times give the same state. Nothing
@@ -58,7 +59,7 @@ public final class StreamMachine implements Checkpointed {
     /** The version of the metadata that last fenced the stream: an older one must not let it go on. */
     private long fencedBy;
 
-    /** Comes from every message ever stored, in order: equal on equal replicas. */
+    /** Comes from every message ever stored, in order, and from each that was removed singly: equal on equal replicas. */
     private long rolling;
 
     private final ExpiryIndex expiry = new ExpiryIndex();
@@ -271,6 +272,10 @@ public final class StreamMachine implements Checkpointed {
         }
         if (!store.remove(sequence, erase)) {
             return false;
+        }
+        if (replicated) {
+            // Added, so that the order of removals between two messages is of no account.
+            rolling = (rolling + Hashing.hash(sequence)) & Long.MAX_VALUE;
         }
         expiry.removed(sequence);
         events.removed(sequence, known);
@@ -521,7 +526,7 @@ public final class StreamMachine implements Checkpointed {
 
     /** Whether a consumer of this kind counts towards limits. */
     static boolean counts(ConsumerState consumer) {
-        return !consumer.config().direct() && !consumer.config().sourcing();
+        return ConsumerRules.counts(consumer.config());
     }
 
     /** A number that two equal states share: state, messages and consumers. */
