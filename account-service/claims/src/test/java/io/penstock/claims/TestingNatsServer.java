@@ -111,9 +111,13 @@ public final class TestingNatsServer implements AutoCloseable {
 
     /** Stops or continues the process: a stopped one is silent with its connections open, as a host that vanished. */
     public void silent(boolean silent) throws IOException, InterruptedException {
-        new ProcessBuilder("kill", silent ? "-STOP" : "-CONT", Long.toString(process.pid()))
+        String signal = silent ? "-STOP" : "-CONT";
+        int code = new ProcessBuilder("kill", signal, Long.toString(process.pid()))
                 .start()
                 .waitFor();
+        if (code != 0) {
+            throw new IOException("kill " + signal + " ended with code " + code + "; the server said:\n" + log());
+        }
     }
 
     private void awaitListening() throws IOException {

@@ -1,9 +1,9 @@
 package io.penstock.controlplane.testing;
 
+import io.penstock.claims.TestingNatsServer;
 import io.quarkus.test.common.QuarkusTestResourceLifecycleManager;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.ServerSocket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -15,7 +15,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
@@ -28,10 +27,6 @@ public final class KeycloakResource implements QuarkusTestResourceLifecycleManag
     private static final String CONSOLE_SECRET = "consolesecretconsolesecret";
     private static final String CONTROL_PLANE_SECRET = "cpsecretcpsecretcpsecret";
     private static final Duration PATIENCE = Duration.ofMinutes(5);
-
-    private static final int FIRST_PORT = 20_000;
-    private static final AtomicInteger NEXT_PORT =
-            new AtomicInteger((int) (ProcessHandle.current().pid() * 7 % 12_000));
 
     private Path home;
     private Process process;
@@ -157,17 +152,12 @@ public final class KeycloakResource implements QuarkusTestResourceLifecycleManag
         }
     }
 
-    /** Below the range of outgoing connections, and never the same twice: a port that was only looked at is free again. */
     private static int freePort() {
-        for (int tries = 0; tries < 12_000; tries++) {
-            int port = FIRST_PORT + NEXT_PORT.getAndIncrement() % 12_000;
-            try (ServerSocket socket = new ServerSocket(port)) {
-                return socket.getLocalPort();
-            } catch (IOException taken) {
-                // The next port may be free.
-            }
+        try {
+            return TestingNatsServer.freePort();
+        } catch (IOException none) {
+            throw new UncheckedIOException(none);
         }
-        throw new IllegalStateException("no free port from " + FIRST_PORT + " to " + (FIRST_PORT + 12_000));
     }
 
     @Override

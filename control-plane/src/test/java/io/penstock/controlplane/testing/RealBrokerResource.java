@@ -1,11 +1,11 @@
 package io.penstock.controlplane.testing;
 
+import io.penstock.claims.TestingNatsServer;
 import io.quarkus.test.common.QuarkusTestResourceLifecycleManager;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,11 +24,10 @@ public final class RealBrokerResource implements QuarkusTestResourceLifecycleMan
 
     private static volatile int nodePort;
     private static volatile Path node;
-    private static volatile long nodePid;
+    private static volatile TestingNatsServer broker;
 
     private EmbeddedPostgres database;
     private Process accountService;
-    private Process broker;
 
     public static String nodeUrl() {
         return "nats://127.0.0.1:" + nodePort;
@@ -38,19 +37,16 @@ public final class RealBrokerResource implements QuarkusTestResourceLifecycleMan
         return node;
     }
 
-    /** Stops or continues the node: a stopped one is silent with its connections open, as a host that vanished. */
-    public static void silent(boolean silent) throws IOException, InterruptedException {
-        new ProcessBuilder("kill", silent ? "-STOP" : "-CONT", Long.toString(nodePid))
-                .start()
-                .waitFor();
+    public static TestingNatsServer broker() {
+        return broker;
     }
 
     @Override
     public Map<String, String> start() {
         try {
             Path folder = Files.createTempDirectory("penstock-real");
-            int servicePort = freePort();
-            nodePort = freePort();
+            int servicePort = TestingNatsServer.freePort();
+            nodePort = TestingNatsServer.freePort();
             node = executable();
             database = EmbeddedPostgres.builder()
                     .setPGStartupWait(Duration.ofMinutes(2))
@@ -59,8 +55,6 @@ public final class RealBrokerResource implements QuarkusTestResourceLifecycleMan
             Await.until(PATIENCE, () -> Files.exists(folder.resolve("bootstrap/operator.conf")) ? folder : null);
             Await.until(PATIENCE, () -> listens(servicePort) ? folder : null);
             broker = startNode(folder);
-            nodePid = broker.pid();
-            Await.until(PATIENCE, () -> listens(nodePort) ? folder : null);
             return Map.of(
                     "penstock.account-service.url", "http://127.0.0.1:" + servicePort,
                     "penstock.broker.urls", nodeUrl(),
@@ -99,21 +93,17 @@ public final class RealBrokerResource implements QuarkusTestResourceLifecycleMan
         return builder.start();
     }
 
-    private static Process startNode(Path folder) throws IOException {
-        Path config = folder.resolve("node.conf");
-        Files.writeString(config, """
-                listen: "127.0.0.1:%d"
+    private static TestingNatsServer startNode(Path folder) throws IOException {
+        return TestingNatsServer.start(
+                node, nodePort, folder, """
                 include "bootstrap/operator.conf"
                 resolver { type: full, dir: "%s", allow_delete: true }
                 jetstream { store_dir: "%s", max_file_store: 1TB, max_memory_store: 64GB }
-                """.formatted(nodePort, folder.resolve("jwt"), folder.resolve("js")));
-        return new ProcessBuilder(node.toString(), "-c", config.toString())
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("node.log").toFile())
-                .start();
+                """.formatted(folder.resolve("jwt"), folder.resolve("js")));
     }
 
-    private static Path executable() throws IOException {
+    /** The node to test with. */
+    public static Path executable() throws IOException {
         String given = System.getProperty("penstock.test.node", "");
         List<Path> choices = given.isEmpty()
                 ? List.of(
@@ -137,28 +127,17 @@ public final class RealBrokerResource implements QuarkusTestResourceLifecycleMan
         }
     }
 
-    private static int freePort() throws IOException {
-        for (int port = 21_000 + (int) (System.nanoTime() % 9_000); port < 32_000; port++) {
-            try (ServerSocket socket = new ServerSocket(port)) {
-                return socket.getLocalPort();
-            } catch (IOException taken) {
-                // The next port may be free.
-            }
-        }
-        throw new IOException("no free port");
-    }
-
     @Override
     public void stop() {
-        for (Process process : new Process[] {broker, accountService}) {
-            if (process != null) {
-                process.descendants().forEach(ProcessHandle::destroy);
-                process.destroy();
-                try {
-                    process.waitFor(10, TimeUnit.SECONDS);
-                } catch (InterruptedException interrupted) {
-                    Thread.currentThread().interrupt();
-                }
+        if (broker != null) {
+            broker.close();
+        }
+        if (accountService != null) {
+            accountService.destroy();
+            try {
+                accountService.waitFor(10, TimeUnit.SECONDS);
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
             }
         }
         try {
