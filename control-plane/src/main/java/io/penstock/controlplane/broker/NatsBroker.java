@@ -78,7 +78,7 @@ public class NatsBroker implements Broker {
 
     /** What belongs to one account. Guarded by itself, so that accounts do not wait for each other. */
     private static final class Lane {
-        private Connection connection;
+        private SharedConnection connection;
         /** Not used for a connection yet; null when it was. */
         private ManagementCredential unused;
 
@@ -97,9 +97,11 @@ public class NatsBroker implements Broker {
         Headers sent = new Headers();
         headers.forEach((name, value) -> sent.add(name, value));
         for (int attempt = 1; ; attempt++) {
-            Optional<Reply> reply = ask(connection(accountId), subject, sent, payload);
-            if (reply.isPresent()) {
-                return reply.get();
+            try (SharedConnection shared = connection(accountId)) {
+                Optional<Reply> reply = ask(shared.connection(), subject, sent, payload);
+                if (reply.isPresent()) {
+                    return reply.get();
+                }
             }
             // Nobody took the request, so it can be sent again: an account is new to its node, or a leader is being
             // chosen.
@@ -140,8 +142,8 @@ public class NatsBroker implements Broker {
 
     @Override
     public Optional<Long> connections(String accountId) {
-        try {
-            return Optional.of(count(connection(accountId)));
+        try (SharedConnection shared = connection(accountId)) {
+            return Optional.of(count(shared.connection()));
         } catch (RuntimeException | IOException unknown) {
             LOG.debugf("connections of %s are unknown: %s", accountId, unknown.toString());
             return Optional.empty();
@@ -165,8 +167,8 @@ public class NatsBroker implements Broker {
 
     @Override
     public List<Node> nodes(String accountId) {
-        try {
-            return askNodes(connection(accountId)).stream()
+        try (SharedConnection shared = connection(accountId)) {
+            return askNodes(shared.connection()).stream()
                     .map(answer -> answer.path("server"))
                     .filter(server -> server.hasNonNull("name"))
                     .map(NatsBroker::node)
@@ -214,28 +216,29 @@ public class NatsBroker implements Broker {
         return Optional.ofNullable(version);
     }
 
-    private Connection connection(String accountId) {
+    /** To be closed by the caller. */
+    private SharedConnection connection(String accountId) {
         Lane lane = lanes.computeIfAbsent(accountId, id -> new Lane());
         synchronized (lane) {
             Instant now = clock.instant();
             lane.lastUsed = now;
             boolean usable = lane.connection != null
-                    && lane.connection.getStatus() == Connection.Status.CONNECTED
+                    && lane.connection.connection().getStatus() == Connection.Status.CONNECTED
                     && now.isBefore(lane.credentialEnd.minus(RENEW_BEFORE));
             if (usable) {
-                return lane.connection;
+                return lane.connection.share();
             }
-            Connection old = lane.connection;
+            SharedConnection old = lane.connection;
             if (lane.unused == null || now.isAfter(lane.unusedUntil)) {
                 lane.unused = credential(accountId);
                 lane.unusedUntil = now.plus(CREDENTIAL_KEPT);
             }
             ManagementCredential credential = lane.unused;
-            lane.connection = connect(credential);
+            lane.connection = new SharedConnection(connect(credential));
             lane.unused = null;
             lane.credentialEnd = credential.expiresAt();
             close(old);
-            return lane.connection;
+            return lane.connection.share();
         }
     }
 
@@ -310,14 +313,9 @@ public class NatsBroker implements Broker {
         });
     }
 
-    private static void close(Connection connection) {
-        if (connection == null) {
-            return;
-        }
-        try {
+    private static void close(SharedConnection connection) {
+        if (connection != null) {
             connection.close();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
         }
     }
 
