@@ -83,9 +83,7 @@ class KeycloakTest extends ApiTest {
 
     @Test
     void forgottenPasswordIsReplacedAndOldSessionsEnd() throws Exception {
-        String email = "theo-" + UUID.randomUUID().toString().substring(0, 8) + "@meridian.test";
-        String signup = signup(email, 202).path("signup_id").asText();
-        post("/v1/signup/" + signup + "/verify", Map.of("code", code(email), "password", PASSWORD), 200);
+        String email = registered("theo");
         Browser browser = new Browser(origin);
         Browser.Page form = browser.open("/auth/login?redirect=/v1/me");
         assertThat(form.text())
@@ -108,10 +106,22 @@ class KeycloakTest extends ApiTest {
     }
 
     @Test
+    void sessionGoesOnWhenTheAnswerThatRenewedItsTokensNeverArrives() throws Exception {
+        Browser browser = new Browser(origin);
+        browser.submit(browser.open("/auth/login?redirect=/v1/me"), registered("mira"), PASSWORD);
+        Map<String, String> before = browser.cookies();
+        int cookiesSet = browser.setCookies().size();
+
+        assertThat(browser.open("/v1/me").status()).isEqualTo(200);
+        assertThat(browser.setCookies()).as("the tokens were renewed").hasSizeGreaterThan(cookiesSet);
+        browser.restore(before);
+
+        assertThat(browser.open("/v1/me").status()).isEqualTo(200);
+    }
+
+    @Test
     void deletedPersonCannotSignIn() throws Exception {
-        String email = "gone-" + UUID.randomUUID().toString().substring(0, 8) + "@meridian.test";
-        String signup = signup(email, 202).path("signup_id").asText();
-        post("/v1/signup/" + signup + "/verify", Map.of("code", code(email), "password", PASSWORD), 200);
+        String email = registered("gone");
         UserDirectory directory = bean(UserDirectory.class);
         String id = directory.findByEmail(email).orElseThrow().id();
         Browser browser = new Browser(origin);
@@ -134,6 +144,14 @@ class KeycloakTest extends ApiTest {
         Browser.Page form = browser.open("/auth/login?redirect=//evil.test/&login_hint=" + email);
         assertThat(form.text()).contains("<form");
         assertThat(form.address().getHost()).isEqualTo("127.0.0.1");
+    }
+
+    /** The address of somebody new who has signed up and confirmed it. */
+    private String registered(String name) throws Exception {
+        String email = name + "-" + UUID.randomUUID().toString().substring(0, 8) + "@meridian.test";
+        String signup = signup(email, 202).path("signup_id").asText();
+        post("/v1/signup/" + signup + "/verify", Map.of("code", code(email), "password", PASSWORD), 200);
+        return email;
     }
 
     private JsonNode signup(String email, int status) throws Exception {

@@ -12,11 +12,22 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Alternative;
 import jakarta.inject.Inject;
 
-/** Keeps tokens on the server: the session cookie carries the id of a {@link Sessions} record and nothing else. */
+/**
+ * Keeps tokens on the server: the session cookie carries the id of a {@link Sessions} record and nothing else.
+ *
+ * <p>Quarkus renews tokens by deleting one record and creating another. Here the record stays, under its id: a page has
+ * several calls under way, and one that it abandons never brings a new cookie. Only a sign-in gives a new id.
+ */
 @Alternative
 @Priority(1)
 @ApplicationScoped
 public class ServerSideTokens implements TokenStateManager {
+    /** Set by Quarkus on a request whose tokens it has renewed. It has no public constant; KeycloakTest fails without it. */
+    private static final String RENEWED = "refresh_token_grant_response";
+
+    /** The id that a request came with. */
+    private static final String SESSION_ID = ServerSideTokens.class.getName();
+
     @Inject
     Sessions sessions;
 
@@ -32,7 +43,14 @@ public class ServerSideTokens implements TokenStateManager {
                 tokens.getRefreshToken(),
                 tokens.getAccessTokenExpiresIn(),
                 tokens.getAccessTokenScope());
-        return context.runBlocking(() -> sessions.open(kept));
+        if (!renewed(routing)) {
+            return context.runBlocking(() -> sessions.open(kept));
+        }
+        String id = routing.get(SESSION_ID);
+        return context.runBlocking(() -> {
+            sessions.renew(id, kept);
+            return id;
+        });
     }
 
     @Override
@@ -41,6 +59,7 @@ public class ServerSideTokens implements TokenStateManager {
             OidcTenantConfig config,
             String id,
             OidcRequestContext<AuthorizationCodeTokens> context) {
+        routing.put(SESSION_ID, id);
         return context.runBlocking(() -> sessions.find(id)
                 .map(kept -> new AuthorizationCodeTokens(
                         kept.idToken(), kept.accessToken(), kept.refreshToken(), kept.expiresIn(), kept.scope()))
@@ -50,9 +69,16 @@ public class ServerSideTokens implements TokenStateManager {
     @Override
     public Uni<Void> deleteTokens(
             RoutingContext routing, OidcTenantConfig config, String id, OidcRequestContext<Void> context) {
+        if (renewed(routing)) {
+            return Uni.createFrom().voidItem();
+        }
         return context.runBlocking(() -> {
             sessions.end(id);
             return null;
         });
+    }
+
+    private static boolean renewed(RoutingContext routing) {
+        return routing.get(RENEWED, false);
     }
 }

@@ -73,6 +73,16 @@ public class Sessions {
         return id;
     }
 
+    /** Replaces the tokens of a session. Its id and its end stay, and one that has ended is not brought back. */
+    void renew(String id, Tokens tokens) {
+        byte[] hash = hash(id);
+        byte[] sealed = seal(hash, tokens);
+        tenancy.anonymous(() -> database.createNativeQuery("update login_session set tokens = ?2 where id_hash = ?1")
+                .setParameter(1, hash)
+                .setParameter(2, sealed)
+                .executeUpdate());
+    }
+
     Optional<Tokens> find(String id) {
         byte[] hash = hash(id);
         List<?> found = tenancy.anonymous(() -> database.createNativeQuery(

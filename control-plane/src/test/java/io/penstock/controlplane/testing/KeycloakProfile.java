@@ -13,6 +13,8 @@ public class KeycloakProfile extends QuickProfile {
         config.put("quarkus.oidc.tenant-enabled", "true");
         // A machine that builds beside it makes the identity provider slow, and that is not what is tested.
         config.put("io.penstock.controlplane.identity.KeycloakDirectory/Timeout/value", "60000");
+        // Longer than tokens live: each call renews them, as one does every five minutes.
+        config.put("quarkus.oidc.token.refresh-token-time-skew", "10M");
         config.remove("quarkus.http.test-port");
         config.remove("penstock.public-url");
         return config;
