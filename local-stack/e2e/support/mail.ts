@@ -1,5 +1,5 @@
 import { expect } from '@playwright/test';
-import { status } from './stack.ts';
+import { addresses } from './stack.ts';
 
 interface Mail {
   to: string[];
@@ -14,7 +14,7 @@ export async function mailTo(address: string, having = /./): Promise<Mail> {
   await expect
     .poll(
       async () => {
-        const mails = (await (await fetch(`${status().mail}/api/messages`)).json()) as Mail[];
+        const mails = (await (await fetch(`${addresses().mail}/api/messages`)).json()) as Mail[];
         found = mails.find((mail) => mail.to.includes(address) && having.test(mail.text));
         return found !== undefined;
       },

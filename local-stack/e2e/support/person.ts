@@ -1,6 +1,6 @@
 import { expect, type Page } from '@playwright/test';
 import { codeTo, linkTo } from './mail.ts';
-import { status } from './stack.ts';
+import { addresses } from './stack.ts';
 
 export interface Person {
   email: string;
@@ -15,7 +15,7 @@ export function person(name: string): Person {
 
 /** Signs up, confirms the address by code or by link, signs in, and waits until the account is there. Answers its id. */
 export async function signUp(page: Page, who: Person, way: 'code' | 'link'): Promise<string> {
-  await page.goto(`${status().console}/signup`);
+  await page.goto(`${addresses().console}/signup`);
   await page.getByLabel('Work e-mail').fill(who.email);
   await page.getByLabel('Organisation').fill(who.organisation);
   await page.getByRole('button', { name: 'Create account' }).click();

@@ -17,13 +17,16 @@ export function home(): string {
   return readFileSync(homeFile, 'utf8');
 }
 
-export interface Status {
+interface Addresses {
   console: string;
   api: string;
   client: string;
   websocket: string;
   monitor: string;
   mail: string;
+}
+
+interface Status extends Addresses {
   services: { name: string; pid: number | null; state: string; log: string }[];
 }
 
@@ -36,6 +39,14 @@ export function status(): Status {
     if (code !== 3) throw failure;
     return JSON.parse(stdout) as Status;
   }
+}
+
+let known: Addresses | undefined;
+
+/** Where the stack listens. Asked for once: it does not change, and each asking starts a JVM. */
+export function addresses(): Addresses {
+  known ??= status();
+  return known;
 }
 
 /** Starts what does not run. */

@@ -9,5 +9,7 @@ export default function startStack(): void {
   const home = process.env.PENSTOCK_E2E_HOME ?? mkdtempSync(join(tmpdir(), 'penstock-e2e-'));
   rememberHome(home);
   if (process.env.PENSTOCK_E2E_HOME) return;
-  execFileSync(penstock, ['up', '--home', home, '--ports', 'random'], { stdio: 'inherit' });
+  // Tokens of five minutes are renewed after ten seconds: every journey meets that, not just the one that runs at the time.
+  const env = { ...process.env, QUARKUS_OIDC_TOKEN_REFRESH_TOKEN_TIME_SKEW: '290S' };
+  execFileSync(penstock, ['up', '--home', home, '--ports', 'random'], { env, stdio: 'inherit' });
 }

@@ -1,10 +1,12 @@
 import { execFileSync } from 'node:child_process';
-import { rmSync } from 'node:fs';
-import { home, penstock } from './stack.ts';
+import { cpSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { home, penstock, root } from './stack.ts';
 
-/** Stops the stack this run started; one that was there before stays. */
+/** Stops the stack this run started and keeps its logs beside the traces; one that was there before stays. */
 export default function stopStack(): void {
   if (process.env.PENSTOCK_E2E_HOME) return;
   execFileSync(penstock, ['down', '--home', home()], { stdio: 'inherit' });
+  cpSync(join(home(), 'logs'), join(root, 'local-stack', 'e2e', 'test-results', 'logs'), { recursive: true });
   if (!process.env.PENSTOCK_E2E_KEEP) rmSync(home(), { recursive: true, force: true });
 }

@@ -5,7 +5,7 @@ import { connect, credsAuthenticator, type NatsConnection } from '@nats-io/trans
 import { type APIResponse, type Browser, type BrowserContext, expect, type Page, test as base } from '@playwright/test';
 import { nats, type Outcome, store } from './nats.ts';
 import { person, type Person, signUp } from './person.ts';
-import { status } from './stack.ts';
+import { addresses } from './stack.ts';
 
 /** Somebody signed in, with the account the sign-up made and a credential for the broker. */
 export class Tenant {
@@ -20,7 +20,7 @@ export class Tenant {
 
   /** An address of the account in the console. */
   url(path: string): string {
-    return `${status().console}/accounts/${this.account}${path}`;
+    return `${addresses().console}/accounts/${this.account}${path}`;
   }
 
   async goto(path: string): Promise<Page> {
@@ -30,9 +30,9 @@ export class Tenant {
 
   /** A call of the API as this person, for what a test only needs to be there. */
   async call<T>(method: 'GET' | 'POST' | 'PATCH', path: string, data?: object): Promise<T> {
-    const answer = await this.page.request.fetch(`${status().api}${path}`, {
+    const answer = await this.page.request.fetch(`${addresses().api}${path}`, {
       method,
-      headers: { 'X-CSRF-Token': this.csrf, Origin: status().console, ...(method === 'POST' ? { 'Idempotency-Key': crypto.randomUUID() } : {}) },
+      headers: { 'X-CSRF-Token': this.csrf, Origin: addresses().console, ...(method === 'POST' ? { 'Idempotency-Key': crypto.randomUUID() } : {}) },
       ...(data ? { data } : {}),
     });
     return read<T>(answer);
@@ -40,17 +40,17 @@ export class Tenant {
 
   /** A connection to the broker with this tenant's credential. */
   connect(): Promise<NatsConnection> {
-    return connect({ servers: status().client, authenticator: credsAuthenticator(readFileSync(this.creds)), timeout: 30_000 });
+    return connect({ servers: addresses().client, authenticator: credsAuthenticator(readFileSync(this.creds)), timeout: 30_000 });
   }
 
   /** The nats CLI with this tenant's credential. */
   nats(...args: string[]): Promise<Outcome> {
-    return nats(status().client, this.creds, ...args);
+    return nats(addresses().client, this.creds, ...args);
   }
 
   /** Publishes one message to a stream. */
   store(subject: string, text: string): Promise<void> {
-    return store(status().client, this.creds, subject, text);
+    return store(addresses().client, this.creds, subject, text);
   }
 
   /** The nats CLI; fails when the command does. */
@@ -73,7 +73,7 @@ async function tenant(browser: Browser, name: string): Promise<Tenant> {
   const page = await context.newPage();
   const who = person(name);
   const account = await signUp(page, who, 'code');
-  const me = await read<{ csrf_token: string }>(await page.request.get(`${status().api}/me`));
+  const me = await read<{ csrf_token: string }>(await page.request.get(`${addresses().api}/me`));
   const file = join(mkdtempSync(join(tmpdir(), 'penstock-tenant-')), `${name}.creds`);
   const made = new Tenant(who, context, page, account, me.csrf_token, file);
   const issued = await made.call<{ creds: string }>('POST', `/accounts/${account}/credentials`, { name: 'tests' });

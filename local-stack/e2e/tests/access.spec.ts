@@ -1,5 +1,5 @@
 import { invitationTo } from '../support/mail.ts';
-import { status } from '../support/stack.ts';
+import { addresses } from '../support/stack.ts';
 import { confirmByName, expect, test } from '../support/tenants.ts';
 
 test.describe.configure({ mode: 'serial' });
@@ -36,7 +36,7 @@ test('a member is invited, joins, changes role and is removed', async ({ owner, 
   await page.getByRole('button', { name: `Remove ${guest.who.email}` }).click();
   await confirmByName(page, 'Remove member', guest.who.email);
   await expect(page.getByRole('row', { name: new RegExp(guest.who.email) })).toHaveCount(0);
-  const refused = await theirs.request.get(`${status().api}/accounts/${owner.account}/streams`);
+  const refused = await theirs.request.get(`${addresses().api}/accounts/${owner.account}/streams`);
   expect(refused.status()).toBe(404);
 });
 
@@ -66,9 +66,9 @@ test('a service account gets a token once, calls with it, and is refused once it
   await expect(page.getByRole('row', { name: /deploy/ })).toContainText('active');
   expect(await page.content()).not.toContain(secret);
 
-  const call = () => fetch(`${status().api}/accounts/${owner.account}/streams`, { headers: { Authorization: `Bearer ${secret}` } });
+  const call = () => fetch(`${addresses().api}/accounts/${owner.account}/streams`, { headers: { Authorization: `Bearer ${secret}` } });
   expect((await call()).status).toBe(200);
-  const written = await fetch(`${status().api}/accounts/${owner.account}/streams`, {
+  const written = await fetch(`${addresses().api}/accounts/${owner.account}/streams`, {
     method: 'POST',
     headers: { Authorization: `Bearer ${secret}`, 'Content-Type': 'application/json' },
     body: JSON.stringify({ name: 'NOPE', subjects: ['nope'] }),

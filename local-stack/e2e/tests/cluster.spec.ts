@@ -15,8 +15,9 @@ test('the margin of a stream goes down with each node that is lost and comes bac
   const page = await owner.goto('/cluster');
   const row = page.getByRole('row', { name: /SAFE/ });
   await expect(row).toContainText('+1', { timeout: 120_000 });
+  await expect(page.getByText(/3 nodes in 3 zones/)).toBeVisible();
 
-  // Not the one the CLI and the console's own reading go to first.
+  // Not the one the CLI goes to.
   const before = await owner.call<Seen>('GET', `/accounts/${owner.account}/cluster`);
   const [, second, lost] = before.nodes.map((entry) => entry.name).sort() as [string, string, string];
   const streams = `/accounts/${owner.account}/streams`;

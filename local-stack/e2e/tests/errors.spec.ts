@@ -4,13 +4,13 @@ import { join } from 'node:path';
 import { expect, test } from '@playwright/test';
 import { nats } from '../support/nats.ts';
 import { person, signUp } from '../support/person.ts';
-import { status } from '../support/stack.ts';
+import { addresses } from '../support/stack.ts';
 
 test('a wrong password is refused and says so', async ({ page }) => {
   const eve = person('eve');
   await signUp(page, eve, 'code');
   await page.context().clearCookies();
-  await page.goto(`${status().console}/auth/login?redirect=%2F`);
+  await page.goto(`${addresses().console}/auth/login?redirect=%2F`);
   const name = page.locator('input[name=username]');
   if (await name.isEditable().catch(() => false)) await name.fill(eve.email);
   await page.locator('input[type=password]').fill('not the password');
@@ -20,10 +20,10 @@ test('a wrong password is refused and says so', async ({ page }) => {
 
 test('stream name taken, subjects that overlap, a revoked and a forged credential', async ({ page }) => {
   const account = await signUp(page, person('err'), 'code');
-  const me = (await (await page.request.get(`${status().api}/me`)).json()) as { csrf_token: string };
-  const headers = { 'X-CSRF-Token': me.csrf_token, Origin: status().console };
+  const me = (await (await page.request.get(`${addresses().api}/me`)).json()) as { csrf_token: string };
+  const headers = { 'X-CSRF-Token': me.csrf_token, Origin: addresses().console };
   const post = (path: string, data: unknown, key?: string) =>
-    page.request.post(`${status().api}${path}`, { headers: { ...headers, ...(key ? { 'Idempotency-Key': key } : {}) }, data: data as object });
+    page.request.post(`${addresses().api}${path}`, { headers: { ...headers, ...(key ? { 'Idempotency-Key': key } : {}) }, data: data as object });
 
   const issued = await post(`/accounts/${account}/credentials`, { name: 'errors' }, 'errors-1');
   expect(issued.status(), await issued.text()).toBe(201);
@@ -31,7 +31,7 @@ test('stream name taken, subjects that overlap, a revoked and a forged credentia
   const folder = mkdtempSync(join(tmpdir(), 'penstock-errors-'));
   const file = join(folder, 'errors.creds');
   writeFileSync(file, credential.creds);
-  const { client: url } = status();
+  const { client: url } = addresses();
   expect((await nats(url, file, 'pub', 'a', 'b')).code).toBe(0);
 
   expect((await post(`/accounts/${account}/streams`, { name: 'ONE', subjects: ['one.>'] })).status()).toBe(201);

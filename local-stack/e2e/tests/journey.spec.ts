@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, type Page, test } from '@playwright/test';
 import { client, type Language, nats, store } from '../support/nats.ts';
 import { person, signUp } from '../support/person.ts';
-import { node, status, up } from '../support/stack.ts';
+import { addresses, node, status, up } from '../support/stack.ts';
 
 test.describe.configure({ mode: 'serial' });
 
@@ -30,7 +30,7 @@ async function orders(url: string): Promise<Info> {
 
 /** Presses "Create credential" and stores the file. */
 async function downloadCredential(on: Page, accountId: string, name: string): Promise<string> {
-  await on.goto(`${status().console}/accounts/${accountId}/credentials?create=true`);
+  await on.goto(`${addresses().console}/accounts/${accountId}/credentials?create=true`);
   const dialog = on.getByRole('dialog');
   await dialog.getByLabel('Name').fill(name);
   await dialog.getByRole('button', { name: 'Create credential' }).click();
@@ -63,7 +63,7 @@ test('1. everything is up and says so', async () => {
 
 test('2. signs up with a code and lands in an account with a checklist', async () => {
   account = await signUp(page, ada, 'code');
-  await page.goto(`${status().console}/accounts/${account}/get-started`);
+  await page.goto(`${addresses().console}/accounts/${account}/get-started`);
   await expect(page.getByRole('heading', { name: 'Get started' })).toBeVisible();
   await expect(page.getByText('None of four done')).toBeVisible();
 });
@@ -86,7 +86,7 @@ test('3. creates a credential that is shown once', async () => {
 });
 
 test('4. the nats CLI connects with the file', async () => {
-  const { client: url } = status();
+  const { client: url } = addresses();
   const round = await nats(url, creds, 'rtt');
   expect(round.output, round.output).toContain('nats://');
   const published = await nats(url, creds, 'pub', 'hello', 'world');
@@ -96,18 +96,18 @@ test('4. the nats CLI connects with the file', async () => {
 for (const language of ['java', 'javascript', 'go', 'python'] as Language[]) {
   test(`4. the ${language} client: publish, subscribe, queue group, request over TCP and WebSocket`, async () => {
     const expected = { received: 'hello', answered: 'are you there', worked: 10 };
-    expect(await client(language, status().client, creds, `tcp.${language}`)).toEqual(expected);
-    expect(await client(language, status().websocket, creds, `ws.${language}`)).toEqual(expected);
+    expect(await client(language, addresses().client, creds, `tcp.${language}`)).toEqual(expected);
+    expect(await client(language, addresses().websocket, creds, `ws.${language}`)).toEqual(expected);
   });
 }
 
 test('4. the checklist has seen the connection', async () => {
-  await page.goto(`${status().console}/accounts/${account}/get-started`);
+  await page.goto(`${addresses().console}/accounts/${account}/get-started`);
   await expect(page.getByText(/connected from/).first()).toBeVisible();
 });
 
 test('5. creates a stream in the console, sees it in the CLI', async () => {
-  await page.goto(`${status().console}/accounts/${account}/streams/~new`);
+  await page.goto(`${addresses().console}/accounts/${account}/streams/~new`);
   await page.getByLabel('Name').fill('ORDERS');
   await page.getByLabel('Description').fill('Orders of the shop');
   const subjects = page.getByLabel('Subjects');
@@ -116,22 +116,22 @@ test('5. creates a stream in the console, sees it in the CLI', async () => {
   await page.getByRole('radio', { name: '3, one a zone' }).click();
   await page.getByRole('button', { name: 'Create stream' }).click();
   await expect(page.getByRole('heading', { name: /ORDERS/ })).toBeVisible();
-  const info = await nats(status().client, creds, 'stream', 'info', 'ORDERS', '--json');
+  const info = await nats(addresses().client, creds, 'stream', 'info', 'ORDERS', '--json');
   expect(info.code, info.output).toBe(0);
   const { config } = JSON.parse(info.output) as { config: { subjects: string[]; description: string; storage: string } };
   expect(config).toMatchObject({ subjects: ['orders.>'], description: 'Orders of the shop', storage: 'file', num_replicas: 3 });
 });
 
 test('5. creates a stream in the CLI, sees it in the console', async () => {
-  const added = await nats(status().client, creds, 'stream', 'add', 'EVENTS', '--subjects', 'events.*', '--defaults');
+  const added = await nats(addresses().client, creds, 'stream', 'add', 'EVENTS', '--subjects', 'events.*', '--defaults');
   expect(added.code, added.output).toBe(0);
-  await page.goto(`${status().console}/accounts/${account}/streams`);
+  await page.goto(`${addresses().console}/accounts/${account}/streams`);
   await expect(page.getByRole('link', { name: 'EVENTS' })).toBeVisible();
   await expect(page.getByRole('link', { name: 'ORDERS' })).toBeVisible();
 });
 
 test('5. three orders survive SIGKILL of their leader; what was not acknowledged comes again', async () => {
-  const { client: url, monitor } = status();
+  const { client: url, monitor } = addresses();
   if ((await orders(url)).cluster.leader !== 'node-a') {
     const moved = await nats(url, creds, 'stream', 'cluster', 'step-down', 'ORDERS', '--preferred', 'node-a');
     expect(moved.code, moved.output).toBe(0);
@@ -146,12 +146,12 @@ test('5. three orders survive SIGKILL of their leader; what was not acknowledged
   const second = await nats(url, creds, 'consumer', 'next', 'ORDERS', 'worker', '--no-ack', '--raw');
   expect(second.output).toContain('order second');
 
-  await page.goto(`${status().console}/accounts/${account}/streams/ORDERS`);
+  await page.goto(`${addresses().console}/accounts/${account}/streams/ORDERS`);
   await expect(page.getByText('orders.eu.third').first()).toBeVisible();
 
   // Its own address comes first.
-  const { connect_urls: addresses } = (await (await fetch(`${monitor}/varz`)).json()) as { connect_urls: string[] };
-  survivor = `nats://${addresses.at(-1)}`;
+  const { connect_urls: others } = (await (await fetch(`${monitor}/varz`)).json()) as { connect_urls: string[] };
+  survivor = `nats://${others.at(-1)}`;
   node('kill', 'node-a');
   await expect.poll(() => status().services.find((service) => service.name === 'node-a')?.state).toBe('dead');
 
@@ -189,9 +189,9 @@ test('6. a second tenant, signed up by link while a node is dead, sees none of i
   await store(url, theirCreds, 'orders.eu.theirs', 'their order');
 
   expect((await orders(url)).state.messages).toBe(4);
-  await theirs.goto(`${status().console}/accounts/${account}/streams`);
+  await theirs.goto(`${addresses().console}/accounts/${account}/streams`);
   await expect(theirs.getByRole('link', { name: 'EVENTS' })).toHaveCount(0);
-  const stolen = await theirs.request.get(`${status().api}/accounts/${account}/streams`);
+  const stolen = await theirs.request.get(`${addresses().api}/accounts/${account}/streams`);
   expect(stolen.status()).toBe(404);
   await other.close();
 });
@@ -199,9 +199,9 @@ test('6. a second tenant, signed up by link while a node is dead, sees none of i
 test('7. the node comes back and catches up', async () => {
   up();
   await expect(async () => {
-    const { cluster } = await orders(status().client);
+    const { cluster } = await orders(addresses().client);
     expect(cluster.replicas.map((replica) => replica.current)).toEqual([true, true]);
   }).toPass({ timeout: 90_000 });
-  await page.goto(`${status().console}/accounts/${account}/streams/ORDERS`);
+  await page.goto(`${addresses().console}/accounts/${account}/streams/ORDERS`);
   await expect(page.getByText('One to spare')).toBeVisible();
 });

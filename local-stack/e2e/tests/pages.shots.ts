@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { AxeBuilder } from '@axe-core/playwright';
 import { expect, test } from '@playwright/test';
 import { person, signUp } from '../support/person.ts';
-import { root, status } from '../support/stack.ts';
+import { addresses, root } from '../support/stack.ts';
 
 const folder = join(root, 'local-stack', 'target', 'shots');
 const SIZES = [
@@ -16,10 +16,10 @@ test('pictures of every page', async ({ page }) => {
   test.setTimeout(1_200_000);
   mkdirSync(folder, { recursive: true });
   const account = await signUp(page, person('shots'), 'code');
-  const me = (await (await page.request.get(`${status().api}/me`)).json()) as { csrf_token: string };
+  const me = (await (await page.request.get(`${addresses().api}/me`)).json()) as { csrf_token: string };
   const post = (path: string, data: object) =>
-    page.request.post(`${status().api}${path}`, {
-      headers: { 'X-CSRF-Token': me.csrf_token, Origin: status().console, 'Idempotency-Key': crypto.randomUUID() },
+    page.request.post(`${addresses().api}${path}`, {
+      headers: { 'X-CSRF-Token': me.csrf_token, Origin: addresses().console, 'Idempotency-Key': crypto.randomUUID() },
       data,
     });
   for (const [path, data] of [
@@ -63,7 +63,7 @@ test('pictures of every page', async ({ page }) => {
       for (const scheme of ['light', 'dark'] as const) {
         await page.setViewportSize(size);
         await page.emulateMedia({ colorScheme: scheme, reducedMotion: 'reduce' });
-        await page.goto(status().console + path);
+        await page.goto(addresses().console + path);
         await expect(page.getByRole('heading', { level: 1 })).toBeVisible();
         await expect(page.locator('[aria-busy="true"]')).toHaveCount(0);
         await page.screenshot({ path: join(folder, `${name}-${size.width}-${scheme}.png`), fullPage: true });
