@@ -156,27 +156,34 @@ ended() {
   [ "$2" -eq 0 ] || { FAILED="$FAILED $1"; say "=== $1 FAILED"; }
 }
 
+# What a failed suite said from its first complaint on, or else at its end. $1: its name.
+complaint() {
+  local said
+  said=$(sed $'s/\e\\[[0-9;]*m//g' "$LOGS/$1" | grep -vE '^[[:space:]]*(at |$)' | cut -c1-240) || true
+  say "=== why $1 failed; all it said is in $LOGS/$1"
+  grep -E -m1 -A45 '^\[ERROR\]|^ +1\) |^ *(--- )?FAIL' <<<"$said" >&2 || tail -n 45 <<<"$said" >&2
+}
+
 # $1: a suite, or several as "one+other+third": the others run in turn beside the first, and what they say comes behind. No
 # suite is run inside `if` or `||`: that would switch errexit off within it.
 run_suite() {
-  local first=${1%%+*} others logs other
+  local first=${1%%+*} others other beside
   others=${1#"$first"}
-  logs=$(mktemp -d "${TMPDIR:-/tmp}/penstock-test.XXXXXX")
   say "=== $1, after $((SECONDS / 60)) min $((SECONDS % 60)) s"
   set +e
   for other in ${others//+/ }; do
-    (set -e; "suite_$other") >"$logs/$other" 2>&1
-    echo $? >"$logs/$other.code"
+    (set -e; "suite_$other") >"$LOGS/$other" 2>&1
+    echo $? >"$LOGS/$other.code"
   done &
-  (set -e; "suite_$first")
+  beside=$!
+  (set -e; "suite_$first") > >(tee "$LOGS/$first") 2>&1
   ended "$first" $?
-  wait $!
+  wait "$beside"
   for other in ${others//+/ }; do
     say "=== $other"
-    cat "$logs/$other"
-    ended "$other" "$(cat "$logs/$other.code")"
+    cat "$LOGS/$other"
+    ended "$other" "$(cat "$LOGS/$other.code")"
   done
-  rm -r "$logs"
   set -e
 }
 
@@ -189,7 +196,11 @@ run_suites() {
   for suite in ${*//+/ }; do
     case " $SUITES " in *" $suite "*) ;; *) say "penstock: there is no suite \"$suite\""; suite_help >&2; exit 2 ;; esac
   done
+  LOGS=$(mktemp -d "${TMPDIR:-/tmp}/penstock-test.XXXXXX")
   for suite in "$@"; do run_suite "$suite"; done
+  # Once more at the end, where it is looked for, and which may be all that is kept of a long output.
+  for suite in $FAILED; do complaint "$suite"; done
   [ -z "$FAILED" ] || die "failed:$FAILED"
-  say "All suites passed: $*"
+  rm -r "$LOGS"
+  say "All suites passed after $((SECONDS / 60)) min $((SECONDS % 60)) s: $*"
 }
