@@ -57,6 +57,7 @@ class NatsBrokerTest {
     }
 
     /** Its clock is so far ahead that every credential is near its end. */
+    @SuppressWarnings("UnnecessaryAssignment") // No container injects here: it would give this clock to everybody.
     private static NatsBroker renewingAtEachCall(String url) {
         NatsBroker broker = new NatsBroker();
         broker.clock = Clock.offset(Clock.systemUTC(), Duration.ofMinutes(10));
