@@ -10,6 +10,10 @@
   </parent>
   <artifactId>penstock-broker</artifactId>
   <name>Penstock broker: accounts, connections, routing, permissions</name>
+  <properties>
+    <!-- Test classes at a time: they wait for sockets and timers most of the time. -->
+    <forkCount>3</forkCount>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.penstock</groupId>

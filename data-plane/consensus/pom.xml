@@ -10,6 +10,10 @@
   </parent>
   <artifactId>penstock-consensus</artifactId>
   <name>Penstock consensus: the replicated log port and its engines</name>
+  <properties>
+    <!-- Test classes at a time: they wait for sockets and timers most of the time. -->
+    <forkCount>2</forkCount>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.penstock</groupId>

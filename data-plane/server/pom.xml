@@ -10,6 +10,10 @@
   </parent>
   <artifactId>penstock-server</artifactId>
   <name>Penstock server: configuration, command line, listeners, monitoring</name>
+  <properties>
+    <!-- Test classes at a time: they wait for sockets and timers most of the time. -->
+    <forkCount>2</forkCount>
+  </properties>
   <dependencies>
     <dependency>
       <groupId>io.penstock</groupId>

@@ -55,8 +55,14 @@ provider_docs() {
   diff -r "$before" "$ROOT/terraform/docs" >&2 || die "the provider's pages were not up to date; they are now: commit terraform/docs"
 }
 
+# For suites that start many nodes which live for seconds: the optimising compiler would take more time than it gives
+# back. The journeys, long chaos and benchmarks run nodes as they are shipped.
+short_lived_nodes() {
+  export PENSTOCK_BROKER=${PENSTOCK_BROKER:-$SERVER_DIST/nats-server} PENSTOCK_JAVA_OPTS="-XX:TieredStopAtLevel=1 ${PENSTOCK_JAVA_OPTS:-}"
+}
+
 suite_acceptance() {
-  need_go; install_terraform; install_go_tools
+  short_lived_nodes; need_go; install_terraform; install_go_tools
   on_a_stack 1 acceptance_newest
 }
 
@@ -98,14 +104,14 @@ acceptance() {
 
 # They wait for processes most of the time: two classes at a time.
 suite_wire() {
-  install_go_tools; need_installed
+  short_lived_nodes; install_go_tools; need_installed
   mvn_run --fail-at-end -Dquick -DforkCount=2 -Dtest.included.tags=wire -Dtest.excluded.tags=faults surefire:test
 }
 
 # In a mount namespace of its own: a disk that was cut must not stay mounted in somebody else's.
 suite_faults() {
   local apart=
-  install_go_tools; install_fault_tools; need_installed; need_maven
+  short_lived_nodes; install_go_tools; install_fault_tools; need_installed; need_maven
   [ "$(id -u)" != 0 ] || apart="unshare -m --propagation private"
   (cd "$ROOT" && $apart "$MAVEN" -B --fail-at-end -Dquick -DforkCount=2 -Dtest.included.tags=faults -Dtest.excluded.tags=bench surefire:test)
 }
@@ -121,6 +127,7 @@ suite_chaos() {
     say "chaos needs network namespaces, which this machine does not give: left out"
     return 0
   fi
+  short_lived_nodes
   "$ROOT/penstock" chaos cluster --runs 4 --seconds 10
 }
 
@@ -149,6 +156,7 @@ suite_shots() {
 # Tagged suites run on what `quick` compiled.
 need_installed() {
   [ -d "$ROOT/data-plane/server/target/test-classes" ] || mvn_run -q -Dquick -DskipTests install
+  build_server
 }
 
 # How a suite ended. $1: its name; $2: its exit code.

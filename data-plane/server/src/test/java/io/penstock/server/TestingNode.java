@@ -63,8 +63,12 @@ final class TestingNode implements AutoCloseable {
         return command;
     }
 
-    /** The command that runs our main. */
+    /** The command that runs our main: the launcher that PENSTOCK_BROKER names, which starts faster, or else these classes. */
     static List<String> program() {
+        String launcher = System.getenv("PENSTOCK_BROKER");
+        if (launcher != null) {
+            return List.of(launcher);
+        }
         // As the launcher does: the tests may run under nohup, or in the background.
         return List.of(
                 "env",
