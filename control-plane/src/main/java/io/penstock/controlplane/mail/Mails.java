@@ -1,7 +1,9 @@
 package io.penstock.controlplane.mail;
 
 import io.quarkus.mailer.Mail;
-import io.quarkus.mailer.Mailer;
+import io.quarkus.mailer.reactive.ReactiveMailer;
+import io.smallrye.mutiny.Uni;
+import io.vertx.core.Vertx;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.net.URI;
@@ -15,9 +17,13 @@ import org.jboss.logging.Logger;
 public class Mails {
     private static final Logger LOG = Logger.getLogger(Mails.class);
     private static final int ATTEMPTS = 3;
+    private static final Duration ATTEMPT_LIMIT = Duration.ofSeconds(15);
 
     @Inject
-    Mailer mailer;
+    ReactiveMailer mailer;
+
+    @Inject
+    Vertx vertx;
 
     @ConfigProperty(name = "penstock.public-url")
     URI publicUrl;
@@ -27,7 +33,7 @@ public class Mails {
         Mail mail = Mail.withText(to, subject, text).setHtml(page(title, html));
         for (int attempt = 1; ; attempt++) {
             try {
-                mailer.send(mail);
+                sendOnce(mail);
                 return;
             } catch (RuntimeException failed) {
                 LOG.warnf("a mail was not sent, attempt %d of %d: %s", attempt, ATTEMPTS, failed.toString());
@@ -37,6 +43,18 @@ public class Mails {
                 LockSupport.parkNanos(Duration.ofSeconds(2L * attempt).toNanos());
             }
         }
+    }
+
+    /**
+     * On an event loop: from another thread the client may begin to listen on a new connection only after the server's greeting
+     * has come, and then waits for it for ever.
+     */
+    private void sendOnce(Mail mail) {
+        Uni.createFrom()
+                .deferred(() -> mailer.send(mail))
+                .runSubscriptionOn(task -> vertx.getOrCreateContext().runOnContext(ignored -> task.run()))
+                .await()
+                .atMost(ATTEMPT_LIMIT);
     }
 
     /** An address of the console. */
