@@ -42,7 +42,7 @@ public final class ConsumerRules {
     /** How many of a stream's consumers count towards limits and are of some kind. */
     public static long count(StreamMachine stream, Predicate<ConsumerConfig> kind) {
         return stream.consumers().stream()
-                .filter(c -> StreamMachine.counts(c) && kind.test(c.config()))
+                .filter(c -> counts(c.config()) && kind.test(c.config()))
                 .count();
     }
 
@@ -78,7 +78,7 @@ public final class ConsumerRules {
     private static void checkUnique(StreamMachine stream, String except, ConsumerConfig config) {
         SubjectFilter wanted = ConsumerState.filterOf(config);
         for (ConsumerState other : stream.consumers()) {
-            if (!other.name().equals(except) && StreamMachine.counts(other) && overlap(wanted, other.filter())) {
+            if (!other.name().equals(except) && counts(other.config()) && overlap(wanted, other.filter())) {
                 throw JsError.CONSUMER_WQ_CONSUMER_NOT_UNIQUE.raise();
             }
         }

@@ -32,7 +32,10 @@ final class StreamConsumers {
         return byName.values();
     }
 
-    /** How many of those that count towards limits have more than one replica. Asked of every stream each second, so it is counted once for a change. */
+    /**
+     * How many of those that count towards limits have more than one replica. Asked of every stream each second, so it is
+     * counted once for a change.
+     */
     int replicated() {
         StreamConfig config = stream.config();
         if (!config.equals(countedUnder)) {

@@ -524,11 +524,6 @@ public final class StreamMachine implements Checkpointed {
         return replicated || !consumer.config().memStorage() || config.retention() != RetentionPolicy.LIMITS;
     }
 
-    /** Whether a consumer of this kind counts towards limits. */
-    static boolean counts(ConsumerState consumer) {
-        return ConsumerRules.counts(consumer.config());
-    }
-
     /** A number that two equal states share: state, messages and consumers. */
     public long stateHash() {
         return StateHash.of(encode(), store);
