@@ -103,6 +103,14 @@ class NodeLimitsTest {
     }
 
     @Test
+    void aConsumerThatCallsItselfSourcingIsAnAssetAllTheSame() {
+        TestingMembers cluster = formed(3, new NodeLimits(-1, -1, 2));
+        cluster.create("S", 3, "");
+        assertThat(error(cluster.createConsumer("S", "a", "\"sourcing\":true"))).isZero();
+        assertThat(error(cluster.createConsumer("S", "b", "\"sourcing\":true"))).isEqualTo(10023);
+    }
+
+    @Test
     void consumersCountAsAssetsByTheReplicasTheyHaveNow() {
         TestingMembers cluster = formed(3, new NodeLimits(-1, -1, 9));
         cluster.create("S", 3, "");

@@ -43,8 +43,7 @@ final class ComingHaAssets {
     private static boolean adds(StreamRuntime stream, String name, ConsumerConfig config) {
         StreamConfig parent = stream.machine().config();
         ConsumerState existing = stream.machine().consumer(name);
-        return ConsumerRules.counts(config)
-                && ConsumerRules.replicas(config, parent) > 1
+        return ConsumerRules.replicas(config, parent) > 1
                 && (existing == null || ConsumerRules.replicas(existing.config(), parent) <= 1);
     }
 

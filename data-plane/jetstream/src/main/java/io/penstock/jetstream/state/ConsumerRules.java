@@ -34,8 +34,8 @@ public final class ConsumerRules {
         return fleeting ? 1 : stream.numReplicas();
     }
 
-    /** Whether a consumer counts towards limits: those that the server makes for its own ends do not. */
-    public static boolean counts(ConsumerConfig consumer) {
+    /** Whether a consumer counts towards limits of consumers: direct and sourcing ones do not. */
+    private static boolean counts(ConsumerConfig consumer) {
         return !consumer.direct() && !consumer.sourcing();
     }
 

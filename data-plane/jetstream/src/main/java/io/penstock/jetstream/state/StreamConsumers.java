@@ -33,13 +33,15 @@ final class StreamConsumers {
     }
 
     /**
-     * How many of those that count towards limits have more than one replica. Asked of every stream each second, so it is
-     * counted once for a change.
+     * How many have more than one replica, those too that {@link ConsumerRules#count} leaves out: they cost a node the same.
+     * Asked of every stream each second, so it is counted once for a change.
      */
     int replicated() {
         StreamConfig config = stream.config();
         if (!config.equals(countedUnder)) {
-            replicated = (int) ConsumerRules.count(stream, consumer -> ConsumerRules.replicas(consumer, config) > 1);
+            replicated = (int) byName.values().stream()
+                    .filter(consumer -> ConsumerRules.replicas(consumer.config(), config) > 1)
+                    .count();
         }
         // Also when equal: the same object is compared at once.
         countedUnder = config;
