@@ -555,7 +555,10 @@ export interface paths {
             path?: never;
             cookie?: never;
         };
-        /** Read one message whole */
+        /**
+         * Read one message whole
+         * @description The payload is never cut, whatever its size. Its bytes are the UTF-8 of `data`, or its base64 decoding.
+         */
         get: operations["getMessage"];
         put?: never;
         post?: never;
@@ -1941,9 +1944,13 @@ export interface components {
             updated_at: string;
             /** Format: int64 */
             account_count: number;
-            /** @description Replicas of a new stream or bucket in its accounts when the creator names no number, over this API or from a client: 3 in a production project where the service has three zones, otherwise 1. */
+            /** @description Replicas of a new stream or bucket in its accounts when the creator names no number, over this API or from a client: 3 in a production project where the service has three zones, otherwise 1, and never less than `min_replicas`. */
             default_replicas: number;
             etag: components["schemas"]["ETag"];
+            /** @description Fewest replicas of a new stream or bucket in its accounts. The broker raises a lower number from a NATS client. One replica stays possible with an explicit `num_replicas: 1` in this API, or with stream metadata `penstock.single_replica: "true"`. Existing streams keep their replicas. At most as many as the service has zones. */
+            min_replicas: number;
+            /** @description Most replicas that the service places, one in each of its zones. */
+            max_replicas: number;
         };
         /**
          * @description Unique in its parent.
@@ -1960,6 +1967,8 @@ export interface components {
             environment?: "development" | "production";
             /** @description While true a deletion is refused with 409 deletion_protected. */
             deletion_protection?: boolean;
+            /** @description Fewest replicas of a new stream or bucket in its accounts. The broker raises a lower number from a NATS client. One replica stays possible with an explicit `num_replicas: 1` in this API, or with stream metadata `penstock.single_replica: "true"`. Existing streams keep their replicas. At most as many as the service has zones. 1 when left out. */
+            min_replicas?: number;
         };
         ProjectPatch: {
             name?: components["schemas"]["Slug"];
@@ -1971,6 +1980,8 @@ export interface components {
             environment?: "development" | "production";
             /** @description While true a deletion is refused with 409 deletion_protected. */
             deletion_protection?: boolean;
+            /** @description Fewest replicas of a new stream or bucket in its accounts. The broker raises a lower number from a NATS client. One replica stays possible with an explicit `num_replicas: 1` in this API, or with stream metadata `penstock.single_replica: "true"`. Existing streams keep their replicas. At most as many as the service has zones. */
+            min_replicas?: number;
         };
         ProjectPage: {
             data: components["schemas"]["Project"][];
@@ -2049,7 +2060,10 @@ export interface components {
             since: string;
         };
         AccountUsage: {
-            /** Format: int64 */
+            /**
+             * Format: int64
+             * @description What counts against the limit of streams: each bucket is kept in a stream of its own.
+             */
             streams: number;
             /** Format: int64 */
             consumers: number;
@@ -2068,6 +2082,16 @@ export interface components {
              * @description Null where the broker does not tell.
              */
             connections: number | null;
+            /**
+             * Format: int64
+             * @description How many of `streams` are key-value buckets.
+             */
+            kv_buckets?: number;
+            /**
+             * Format: int64
+             * @description How many of `streams` are object buckets.
+             */
+            object_buckets?: number;
         };
         /** @description `usage` is null in lists and when the broker cannot be asked. */
         Account: {
@@ -2113,7 +2137,7 @@ export interface components {
             default_permissions?: components["schemas"]["PermissionSet"] | null;
             mappings?: components["schemas"]["SubjectMapping"][] | null;
         };
-        /** @description Merge patch. `default_permissions` and `mappings` are replaced as a whole. */
+        /** @description Merge patch. `default_permissions` and `mappings` are replaced as a whole. Default permissions hold for the users of every signing-key group whose template has no `publish` or `subscribe` subjects and no `responses`; a dry run counts them in `affected.users`. */
         AccountPatch: {
             name?: components["schemas"]["Slug"];
             limits?: components["schemas"]["AccountLimitsPatch"];
@@ -2432,7 +2456,7 @@ export interface components {
             /** Format: int64 */
             max_ack_pending?: number;
         };
-        /** @description Letters, digits, _ and -; cannot be changed later. */
+        /** @description 1 to 255 bytes of UTF-8 without white space and without . * > / \. Percent-encoded in a path; cannot be changed later. */
         StreamName: string;
         /**
          * @description Fields and names of the broker's stream configuration; durations are strings, sizes bytes. What is left out takes the broker's default.
@@ -2461,7 +2485,7 @@ export interface components {
             storage?: "file" | "memory";
             /**
              * Format: int64
-             * @description 1, 3 or 5.
+             * @description 1, 3 or 5; without it the project's `default_replicas`. An explicit 1 holds whatever the project's `min_replicas` is; any other number below that is refused.
              */
             num_replicas?: number;
             /**
@@ -2543,10 +2567,10 @@ export interface components {
             metadata?: {
                 [key: string]: string;
             };
-            /** @description While true a deletion is refused with 409 deletion_protected. */
+            /** @description While true a deletion is refused, here with 409 deletion_protected and for NATS clients with a JetStream error. */
             deletion_protection?: boolean;
         };
-        /** @description Merge patch: null takes a field back to the broker's default. */
+        /** @description Merge patch: null takes a field back to the value that a new stream gets without it. */
         StreamPatch: {
             description?: string | null;
             /** @description Default: the stream's name. */
@@ -2557,7 +2581,7 @@ export interface components {
             storage?: "file" | "memory" | null;
             /**
              * Format: int64
-             * @description 1, 3 or 5.
+             * @description 1, 3 or 5; without it the project's `default_replicas`. An explicit 1 holds whatever the project's `min_replicas` is; any other number below that is refused.
              */
             num_replicas?: number | null;
             /**
@@ -2639,7 +2663,7 @@ export interface components {
             metadata?: {
                 [key: string]: string;
             } | null;
-            /** @description While true a deletion is refused with 409 deletion_protected. */
+            /** @description While true a deletion is refused, here with 409 deletion_protected and for NATS clients with a JetStream error. */
             deletion_protection?: boolean;
         };
         StreamState: {
@@ -2813,6 +2837,7 @@ export interface components {
             stream: components["schemas"]["Stream"];
             changes: components["schemas"]["FieldChange"][];
             affected: components["schemas"]["Affected"];
+            impact?: components["schemas"]["UpdateImpact"];
         };
         FieldChange: {
             field: string;
@@ -2897,7 +2922,7 @@ export interface components {
             data: components["schemas"]["SubjectCount"][];
             page: components["schemas"]["Page"];
         };
-        /** @description Letters, digits, _ and -; cannot be changed later. */
+        /** @description 1 to 255 bytes of UTF-8 without white space and without . * > / \. Percent-encoded in a path; cannot be changed later. */
         ConsumerName: string;
         /**
          * @description Makes a durable consumer unless `inactive_threshold` is given.
@@ -2998,7 +3023,7 @@ export interface components {
                 [key: string]: string;
             };
         };
-        /** @description Merge patch: null takes a field back to the broker's default. */
+        /** @description Merge patch: null takes a field back to the broker's default. A consumer has one filter setting: `filter_subject` or `filter_subjects` replaces whichever of the two it has, and null, "" or [] in either removes the filter unless the other one names a new filter. */
         ConsumerPatch: {
             description?: string | null;
             /** @enum {string|null} */
@@ -3253,8 +3278,11 @@ export interface components {
             dismissed: boolean;
         };
         AuditActor: {
-            /** @enum {string} */
-            kind: "user" | "service_account" | "system";
+            /**
+             * @description `client` is a NATS client: `id` is the public key of its credential, `name` the name of the credential's user.
+             * @enum {string}
+             */
+            kind: "user" | "service_account" | "system" | "client";
             id: string;
             name: string;
             /** @description The API token that was used; never the token itself. */
@@ -3689,58 +3717,68 @@ export interface components {
              * @description Until when a deletion could be taken back; null when it is final or nothing is deleted.
              */
             restorable_until: string | null;
+            impact?: components["schemas"]["UpdateImpact"];
         };
-        /** @description What is left out stays, or takes the default where nothing is set yet. */
+        /** @description What is left out stays, or takes the default where nothing is set yet; null takes a limit back to that of a new account. -1 is unlimited. */
         JetStreamLimitsPatch: {
             /**
              * Format: int64
              * @description Bytes.
              */
-            memory_bytes?: number;
+            memory_bytes?: number | null;
             /**
              * Format: int64
              * @description Bytes.
              */
-            storage_bytes?: number;
-            /** Format: int64 */
-            streams?: number;
-            /** Format: int64 */
-            consumers?: number;
-            /** Format: int64 */
-            max_ack_pending?: number;
+            storage_bytes?: number | null;
+            /**
+             * Format: int64
+             * @description -1 or from 1. A change to 0 is refused, because the broker reads 0 as no limit.
+             */
+            streams?: number | null;
+            /**
+             * Format: int64
+             * @description -1 or from 1. A change to 0 is refused, because the broker reads 0 as no limit.
+             */
+            consumers?: number | null;
+            /**
+             * Format: int64
+             * @description -1 or from 1. A change to 0 is refused, because the broker reads 0 as no limit.
+             */
+            max_ack_pending?: number | null;
             /**
              * Format: int64
              * @description Bytes.
              */
-            memory_max_stream_bytes?: number;
+            memory_max_stream_bytes?: number | null;
             /**
              * Format: int64
              * @description Bytes.
              */
-            storage_max_stream_bytes?: number;
-            max_bytes_required?: boolean;
+            storage_max_stream_bytes?: number | null;
+            max_bytes_required?: boolean | null;
         };
-        /** @description What is left out stays. Lower than what is in use: 409 limit_below_usage. */
+        /** @description What is left out stays; null takes a limit back to that of a new account. -1 is unlimited. Lower than what is in use: 409 limit_below_usage. */
         AccountLimitsPatch: {
             /** Format: int64 */
-            connections?: number;
+            connections?: number | null;
             /** Format: int64 */
-            leaf_nodes?: number;
+            leaf_nodes?: number | null;
             /** Format: int64 */
-            subscriptions?: number;
+            subscriptions?: number | null;
             /**
              * Format: int64
              * @description Bytes.
              */
-            payload_bytes?: number;
+            payload_bytes?: number | null;
             /** Format: int64 */
-            imports?: number;
+            imports?: number | null;
             /** Format: int64 */
-            exports?: number;
+            exports?: number | null;
             /** @description Whether exports may have wildcards. */
-            wildcard_exports?: boolean;
+            wildcard_exports?: boolean | null;
             /** @description Whether JWTs may be used without a key. */
-            bearer_tokens_allowed?: boolean;
+            bearer_tokens_allowed?: boolean | null;
             jetstream?: components["schemas"]["JetStreamLimitsPatch"] | null;
             /** @description Giving tiers sets `jetstream` to null, and the other way round. Given tiers replace all tiers. */
             tiers?: {
@@ -4251,7 +4289,7 @@ export interface components {
             storage?: "file" | "memory";
             /**
              * Format: int64
-             * @description 1, 3 or 5.
+             * @description 1, 3 or 5; without it the project's `default_replicas`. An explicit 1 holds whatever the project's `min_replicas` is; any other number below that is refused.
              */
             num_replicas?: number;
             /**
@@ -4270,7 +4308,7 @@ export interface components {
             metadata?: {
                 [key: string]: string;
             };
-            /** @description While true a deletion is refused with 409 deletion_protected. */
+            /** @description While true a deletion is refused, here with 409 deletion_protected and for NATS clients with a JetStream error. */
             deletion_protection?: boolean;
             /**
              * Format: int64
@@ -4299,7 +4337,7 @@ export interface components {
             storage?: "file" | "memory" | null;
             /**
              * Format: int64
-             * @description 1, 3 or 5.
+             * @description 1, 3 or 5; without it the project's `default_replicas`. An explicit 1 holds whatever the project's `min_replicas` is; any other number below that is refused.
              */
             num_replicas?: number | null;
             /**
@@ -4318,7 +4356,7 @@ export interface components {
             metadata?: {
                 [key: string]: string;
             } | null;
-            /** @description While true a deletion is refused with 409 deletion_protected. */
+            /** @description While true a deletion is refused, here with 409 deletion_protected and for NATS clients with a JetStream error. */
             deletion_protection?: boolean;
             /**
              * Format: int64
@@ -4389,7 +4427,7 @@ export interface components {
             storage?: "file" | "memory";
             /**
              * Format: int64
-             * @description 1, 3 or 5.
+             * @description 1, 3 or 5; without it the project's `default_replicas`. An explicit 1 holds whatever the project's `min_replicas` is; any other number below that is refused.
              */
             num_replicas?: number;
             /**
@@ -4408,7 +4446,7 @@ export interface components {
             metadata?: {
                 [key: string]: string;
             };
-            /** @description While true a deletion is refused with 409 deletion_protected. */
+            /** @description While true a deletion is refused, here with 409 deletion_protected and for NATS clients with a JetStream error. */
             deletion_protection?: boolean;
         };
         /** @description Merge patch; null takes a field back to its default. Data stays. */
@@ -4418,7 +4456,7 @@ export interface components {
             storage?: "file" | "memory" | null;
             /**
              * Format: int64
-             * @description 1, 3 or 5.
+             * @description 1, 3 or 5; without it the project's `default_replicas`. An explicit 1 holds whatever the project's `min_replicas` is; any other number below that is refused.
              */
             num_replicas?: number | null;
             /**
@@ -4437,7 +4475,7 @@ export interface components {
             metadata?: {
                 [key: string]: string;
             } | null;
-            /** @description While true a deletion is refused with 409 deletion_protected. */
+            /** @description While true a deletion is refused, here with 409 deletion_protected and for NATS clients with a JetStream error. */
             deletion_protection?: boolean;
         };
         KvKey: {
@@ -4625,6 +4663,25 @@ export interface components {
         MeDelete: {
             /** @description The own address, to confirm. */
             email: string;
+        };
+        /** @description Stored messages that the change removes at once and for good. They are counted at the time of the dry run. */
+        Removal: {
+            /**
+             * Format: uint64
+             * @description "0" when nothing is removed.
+             */
+            messages: string;
+            /**
+             * Format: int64
+             * @description Bytes; estimated from the mean size of a message unless all or none go.
+             */
+            bytes: number;
+            /** @description False when `messages` is an estimate. */
+            exact: boolean;
+        };
+        /** @description Only in the dry run of an update of a stream or bucket. */
+        UpdateImpact: {
+            removes: components["schemas"]["Removal"];
         };
     };
     responses: {
@@ -5954,6 +6011,8 @@ export interface operations {
                 subject?: string;
                 /** @description Without it the list is 503 `unavailable` while a stream or bucket of the account has no leader. With it such a one is listed with `cluster.leader` null; its counts are not known and given as 0, and without a quorum of the cluster the list may be old. For showing, not for deciding. */
                 allow_stale?: components["parameters"]["AllowStale"];
+                /** @description False leaves out the streams that keep key-value and object buckets (`KV_…`, `OBJ_…`). */
+                include_buckets?: boolean;
             };
             header?: never;
             path: {
@@ -9265,7 +9324,10 @@ export interface operations {
     };
     getObject: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Takes the place of the name in the path (send `-` there), for names such as `..` that a path cannot carry. */
+                name?: string;
+            };
             header?: never;
             path: {
                 account: components["parameters"]["Account"];
@@ -9294,6 +9356,8 @@ export interface operations {
             query?: {
                 /** @description Validate and tell the effect; nothing changes, status 200. */
                 dry_run?: components["parameters"]["DryRun"];
+                /** @description Takes the place of the name in the path (send `-` there), for names such as `..` that a path cannot carry. */
+                name?: string;
             };
             header?: {
                 /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
