@@ -14,6 +14,7 @@ import java.util.List;
  * @param expires when the connection must end, or null
  * @param expiryError text of the error then: {@code User Authentication Expired} or
  *     {@code Account Authentication Expired}
+ * @param management whether it is the control plane; see {@link Management}
  */
 public record Identity(
         String user,
@@ -23,13 +24,27 @@ public record Identity(
         String nameTag,
         List<String> tags,
         Instant expires,
-        String expiryError) {
+        String expiryError,
+        boolean management) {
 
     public static final String USER_EXPIRED = "User Authentication Expired";
     public static final String ACCOUNT_EXPIRED = "Account Authentication Expired";
 
     /** Nobody in particular: a server without authentication. */
     public static final Identity ANONYMOUS = new Identity("", null, null, null, null, List.of(), null, USER_EXPIRED);
+
+    /** A user that is not the control plane. */
+    public Identity(
+            String user,
+            String nkey,
+            String jwt,
+            String issuerKey,
+            String nameTag,
+            List<String> tags,
+            Instant expires,
+            String expiryError) {
+        this(user, nkey, jwt, issuerKey, nameTag, tags, expires, expiryError, false);
+    }
 
     /** A user known by name alone. */
     public static Identity ofUser(String user) {

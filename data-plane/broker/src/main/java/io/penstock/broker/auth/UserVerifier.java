@@ -4,6 +4,7 @@ import io.penstock.broker.AuthResult;
 import io.penstock.broker.ConnectRequest;
 import io.penstock.broker.ConnectionInfo;
 import io.penstock.broker.Identity;
+import io.penstock.broker.Management;
 import io.penstock.broker.UserLimits;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.resolver.LoadedAccount;
@@ -133,9 +134,17 @@ final class UserVerifier {
                 claims.registered().name(),
                 claims.tags(),
                 earlier(userEnd, accountEnd),
-                accountFirst ? Identity.ACCOUNT_EXPIRED : Identity.USER_EXPIRED);
+                accountFirst ? Identity.ACCOUNT_EXPIRED : Identity.USER_EXPIRED,
+                isManagement(claims, account.claims()));
         UserLimits bounds = new UserLimits(limits.subscriptions(), limits.payload());
         return new AuthResult.Accepted(account.account(), identity, permissions, bounds);
+    }
+
+    private static boolean isManagement(UserClaims user, AccountClaims account) {
+        return account.signingKey(user.issuer())
+                .map(SigningKey::scope)
+                .filter(scope -> Management.ROLE.equals(scope.role()))
+                .isPresent();
     }
 
     private static Instant instant(long unixSeconds) {

@@ -441,7 +441,7 @@ final class ClientSession implements ProtocolSink {
         Identity who = identity;
         ConnectRequest said = request;
         return new MessageOrigin(
-                ConnectionKind.CLIENT.text(),
+                who.management() ? MessageOrigin.MANAGEMENT : ConnectionKind.CLIENT.text(),
                 connection.id(),
                 bound == null ? "" : bound.name(),
                 "",

@@ -226,7 +226,7 @@ final class Frame implements RoutedMessage {
 
     /** Says in its headers who sent it, for another node. */
     void tellOrigin() {
-        setHeaders(OriginHeader.addTo(headers(), publisher.origin()));
+        setHeaders(OriginHeader.addTo(headers(), publisher == null ? internalOrigin.origin() : publisher.origin()));
     }
 
     /** Takes over all of another frame's message. */

@@ -79,8 +79,8 @@ final class Router {
 
     private static int deliverToNodes(Lane lane, Frame message, Route route) {
         int reached = 0;
-        // Everybody here has it already.
-        if (message.publisher != null
+        // Everybody here has it already. Headers of the server's own messages may be a client's, as in a republish.
+        if ((message.publisher != null || message.headerLength > 0)
                 && OriginHeader.isWanted(message.subjectBytes, message.subjectOffset, message.subjectLength)) {
             message.tellOrigin();
         }

@@ -3,7 +3,7 @@ package io.penstock.broker.internal;
 /**
  * The publisher of a message, for audit, advisories and latency records.
  *
- * @param kind Client, System, JetStream, Account, Leafnode or Router
+ * @param kind Client, System, JetStream, Account, Leafnode, Router or {@link #MANAGEMENT}
  * @param connectionId the cid, 0 for internal publishers
  * @param account name (public key in operator mode) of the account it is bound to
  * @param serviceAccount when the message came through a service import: the exporting account, else empty
@@ -22,4 +22,12 @@ public record MessageOrigin(
         String issuerKey,
         String nameTag,
         long startNanos,
-        long roundTripNanos) {}
+        long roundTripNanos) {
+    /** The kind of the control plane's connections. As a kind, the mark crosses routes and logs in their present form. */
+    public static final String MANAGEMENT = "Management";
+
+    /** Whether the control plane sent it, and not a client of the tenant. */
+    public boolean management() {
+        return MANAGEMENT.equals(kind);
+    }
+}

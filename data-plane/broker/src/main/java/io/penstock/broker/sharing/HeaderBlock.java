@@ -13,9 +13,11 @@ public final class HeaderBlock {
 
     /** The first value of a header, or null. */
     public static String first(byte[] block, String name) {
-        for (String line : lines(block)) {
-            if (isNamed(line, name)) {
-                return line.substring(name.length() + 1).strip();
+        String[] lines = lines(block);
+        // The first line is the version, whatever a client wrote there; `with` does not replace it.
+        for (int i = 1; i < lines.length; i++) {
+            if (isNamed(lines[i], name)) {
+                return lines[i].substring(name.length() + 1).strip();
             }
         }
         return null;
