@@ -51,8 +51,6 @@ public final class ConsumerRuntime {
     private final PendingCount undelivered;
 
     private final ConsumerTimers timers;
-    private long lastActive;
-
     private final ReplayPace pace = new ReplayPace();
 
     ConsumerRuntime(Engine engine, StreamRuntime stream, ConsumerState committed) {
@@ -74,7 +72,7 @@ public final class ConsumerRuntime {
             return;
         }
         started = true;
-        lastActive = engine.loop().steady();
+        timers.used();
         pace.begin(config().replayPolicy(), stream.machine().store().state().lastSequence());
         if (config().deliverSubject().isEmpty()) {
             pulls = new PullQueue(this, account, engine.loop());
@@ -338,7 +336,7 @@ public final class ConsumerRuntime {
         if (!started || stream.held()) {
             return;
         }
-        lastActive = engine.loop().steady();
+        timers.used();
         if (config().ackPolicy() != AckPolicy.NONE && ack.streamSequence() > live.deliveredStream()) {
             // Delivered by a life of this server that did not get to write it down: it will be delivered again.
             // An answer would promise that it is not.
@@ -509,13 +507,13 @@ public final class ConsumerRuntime {
         timers.watchActivity();
     }
 
-    /** When the consumer was last in use: now, or the time at which the last use ended. */
+    /** Until when a receiver was there: now, or the time at which the last one left. */
     long activeUntil(long now) {
         if (push != null) {
             return push.active() ? now : push.inactiveSince();
         }
         pulls.dropDead(now);
-        return pulls.isEmpty() ? Math.max(lastActive, pulls.lastActive()) : now;
+        return pulls.isEmpty() ? pulls.lastActive() : now;
     }
 
     /** Nobody used the consumer for longer than it allows. */
@@ -534,7 +532,7 @@ public final class ConsumerRuntime {
 
     /** Takes a pull request in. */
     public void pull(String reply, byte[] body) {
-        lastActive = engine.loop().steady();
+        timers.used();
         if (!config().deliverSubject().isEmpty()) {
             account.send(reply, null, Headers.status("409 Consumer is push based", ""), Headers.NONE);
         } else if (pulls != null) {

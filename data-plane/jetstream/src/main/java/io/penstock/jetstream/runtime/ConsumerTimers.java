@@ -16,6 +16,9 @@ final class ConsumerTimers {
     /** How soon to look again while it is not sure that this node leads. */
     private static final long UNSURE_PAUSE = 20_000_000L;
 
+    /** The inactivity timer is set no further ahead, so that sums of times cannot overflow. */
+    private static final long LONGEST_WAIT = 86_400_000_000_000L;
+
     private final ConsumerRuntime consumer;
     private final GroupLoop loop;
     private boolean running;
@@ -23,6 +26,12 @@ final class ConsumerTimers {
     private long deadlineAt = Long.MAX_VALUE;
     private GroupLoop.Timer inactivity;
     private GroupLoop.Timer pause;
+
+    /** When the last request or acknowledgement came. */
+    private long lastUsed;
+
+    /** Whether the inactivity timer waits for pending messages, and must be set again when one is acknowledged. */
+    private boolean waitsForAcks;
 
     ConsumerTimers(ConsumerRuntime consumer, GroupLoop loop) {
         this.consumer = consumer;
@@ -107,24 +116,51 @@ final class ConsumerTimers {
         }
     }
 
+    /** A request or an acknowledgement came. */
+    void used() {
+        lastUsed = loop.steady();
+        if (waitsForAcks) {
+            watchActivity();
+        }
+    }
+
     /** Begins to count inactivity anew. */
     void watchActivity() {
         cancel(inactivity);
         inactivity = null;
+        waitsForAcks = false;
         long threshold = consumer.config().inactiveThreshold();
         if (running && threshold > 0) {
-            inactivity = loop.schedule(threshold, this::checkActivity);
+            inactivity = loop.schedule(Math.min(threshold, LONGEST_WAIT), this::checkActivity);
         }
     }
 
     private void checkActivity() {
         inactivity = null;
         long now = loop.steady();
-        long left = consumer.activeUntil(now) + consumer.config().inactiveThreshold() - now;
+        long threshold = consumer.config().inactiveThreshold();
+        long left = threshold - (now - Math.max(lastUsed, consumer.activeUntil(now)));
+        waitsForAcks = left <= 0 && consumer.config().deliverSubject().isEmpty();
+        if (waitsForAcks) {
+            left = leftForAcks(now, threshold);
+        }
         if (left > 0) {
-            inactivity = loop.schedule(left, this::checkActivity);
+            inactivity = loop.schedule(Math.min(left, LONGEST_WAIT), this::checkActivity);
         } else {
+            waitsForAcks = false;
             consumer.abandoned();
         }
+    }
+
+    /**
+     * A worker that pulls is silent while it works, so the threshold counts from the last deadline of a pending message.
+     * Deadlines include backoff, progress reports and delayed naks.
+     */
+    private long leftForAcks(long now, long threshold) {
+        long left = 0;
+        for (PendingSet.Entry e = consumer.live().pending().first(); e != null; e = e.next()) {
+            left = Math.max(left, Math.min(e.deadline() - now, LONGEST_WAIT) + threshold);
+        }
+        return left;
     }
 }
