@@ -12,6 +12,9 @@ final class TestingInternalClient implements InternalClient {
     private record Watch(String subject, InterestWatcher watcher) {}
 
     private final String account;
+    /** What went to the system account, each with the end of its subject. */
+    final List<TestingNode.Message> systemEvents = new ArrayList<>();
+
     private final List<Sub> subs = new ArrayList<>();
     private final List<Watch> watches = new ArrayList<>();
 
@@ -83,6 +86,11 @@ final class TestingInternalClient implements InternalClient {
 
     @Override
     public void flush() {}
+
+    @Override
+    public void publishSystemEvent(String suffix, byte[] payload) {
+        systemEvents.add(TestingNode.Message.of(new TestingMessage(suffix, null, new byte[0], payload)));
+    }
 
     int subscriptions() {
         return subs.size();

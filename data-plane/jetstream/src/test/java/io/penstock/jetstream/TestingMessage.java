@@ -5,6 +5,9 @@ import io.penstock.broker.internal.MessageOrigin;
 
 /** A message on its way to a handler, from a client of account A. */
 record TestingMessage(String subject, String reply, byte[] headers, byte[] payload) implements InboundMessage {
+    /** A request with this reply subject is the control plane's. */
+    static final String MANAGEMENT_INBOX = "_INBOX.management";
+
     @Override
     public int headersLength() {
         return headers.length;
@@ -27,6 +30,7 @@ record TestingMessage(String subject, String reply, byte[] headers, byte[] paylo
 
     @Override
     public MessageOrigin origin() {
-        return new MessageOrigin("Client", 1, "A", "", "u", "test", "java", "1", "127.0.0.1", "", "", "", 0, 0);
+        String kind = MANAGEMENT_INBOX.equals(reply) ? MessageOrigin.MANAGEMENT : "Client";
+        return new MessageOrigin(kind, 1, "A", "", "u", "test", "java", "1", "127.0.0.1", "", "", "", 0, 0);
     }
 }

@@ -14,6 +14,9 @@ final class TestingRouter {
 
     private record Watch(String node, String subject, InternalClient.InterestWatcher watcher) {}
 
+    /** What went to the system account, each with the end of its subject. */
+    final List<TestingNode.Message> systemEvents = new ArrayList<>();
+
     private final List<Sub> subs = new ArrayList<>();
     private final List<Watch> watches = new ArrayList<>();
     private final Set<String> cutOff = new HashSet<>();
@@ -137,5 +140,10 @@ final class TestingRouter {
 
         @Override
         public void flush() {}
+
+        @Override
+        public void publishSystemEvent(String suffix, byte[] payload) {
+            systemEvents.add(TestingNode.Message.of(new TestingMessage(suffix, null, new byte[0], payload)));
+        }
     }
 }

@@ -1,10 +1,12 @@
 package io.penstock.broker.engine;
 
+import io.penstock.broker.Account;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.MessageTarget;
 import io.penstock.broker.Subscription;
 import io.penstock.broker.TraceOptions;
 import io.penstock.broker.internal.InternalClient;
+import io.penstock.protocol.Subjects;
 
 /** A part of the server as a client of one account. */
 final class LocalClient implements InternalClient {
@@ -63,6 +65,15 @@ final class LocalClient implements InternalClient {
     public boolean deliver(String route, String subject, String reply, byte[] headers, byte[] payload) {
         String shown = subject.equals(route) ? null : subject;
         return lanes.on(lane -> route(lane, route, shown, reply, headers, payload)) > 0;
+    }
+
+    @Override
+    public void publishSystemEvent(String suffix, byte[] payload) {
+        Account system = engine.registry().system();
+        if (system != null) {
+            String subject = "$SYS.ACCOUNT." + Subjects.fromUtf8(account.name()) + "." + suffix;
+            system.internalClient(origin.kind()).publish(subject, null, new byte[0], payload);
+        }
     }
 
     private int route(Lane lane, String route, String shown, String reply, byte[] headers, byte[] payload) {

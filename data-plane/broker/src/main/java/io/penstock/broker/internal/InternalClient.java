@@ -41,6 +41,9 @@ public interface InternalClient {
      */
     boolean deliver(String route, String subject, String reply, byte[] headers, byte[] payload);
 
+    /** Publishes an event about this account in the system account, on {@code $SYS.ACCOUNT.<account>.<suffix>}. */
+    void publishSystemEvent(String suffix, byte[] payload);
+
     /** Whether a subscription in the account (or behind it) matches this literal subject. */
     boolean hasInterest(String subject);
 

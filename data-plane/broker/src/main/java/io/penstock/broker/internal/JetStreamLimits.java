@@ -7,6 +7,8 @@ import java.util.Map;
  *
  * @param tiers limits by tier name ({@code R1}, {@code R3}); empty when the account has one set for all
  * @param defaultReplicas replicas of a stream in a cluster whose creator names no number, 1 to 5
+ * @param minReplicas replicas a new stream in a cluster has at least, unless its metadata exempts it, 1 to 5
+ * @param managed whether the account has a signing key for the control plane
  */
 public record JetStreamLimits(
         long memoryBytes,
@@ -18,7 +20,36 @@ public record JetStreamLimits(
         long storageMaxStreamBytes,
         boolean maxBytesRequired,
         Map<String, JetStreamLimits> tiers,
-        int defaultReplicas) {
+        int defaultReplicas,
+        int minReplicas,
+        boolean managed) {
+
+    /** Without a minimum of replicas, and not managed. */
+    public JetStreamLimits(
+            long memoryBytes,
+            long storageBytes,
+            long streams,
+            long consumers,
+            long maxAckPending,
+            long memoryMaxStreamBytes,
+            long storageMaxStreamBytes,
+            boolean maxBytesRequired,
+            Map<String, JetStreamLimits> tiers,
+            int defaultReplicas) {
+        this(
+                memoryBytes,
+                storageBytes,
+                streams,
+                consumers,
+                maxAckPending,
+                memoryMaxStreamBytes,
+                storageMaxStreamBytes,
+                maxBytesRequired,
+                tiers,
+                defaultReplicas,
+                1,
+                false);
+    }
 
     /** With one replica by default. */
     public JetStreamLimits(
@@ -42,5 +73,22 @@ public record JetStreamLimits(
                 maxBytesRequired,
                 tiers,
                 1);
+    }
+
+    /** These limits with the settings that the control plane gives an account. */
+    public JetStreamLimits withPolicy(int newMinReplicas, boolean newManaged) {
+        return new JetStreamLimits(
+                memoryBytes,
+                storageBytes,
+                streams,
+                consumers,
+                maxAckPending,
+                memoryMaxStreamBytes,
+                storageMaxStreamBytes,
+                maxBytesRequired,
+                tiers,
+                defaultReplicas,
+                newMinReplicas,
+                newManaged);
     }
 }

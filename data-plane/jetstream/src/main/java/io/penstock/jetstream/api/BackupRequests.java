@@ -11,6 +11,7 @@ import io.penstock.jetstream.backup.SnapshotRequest;
 import io.penstock.jetstream.backup.Snapshots;
 import io.penstock.jetstream.runtime.AccountRuntime;
 import io.penstock.jetstream.runtime.ApiCall;
+import io.penstock.jetstream.runtime.AuditEvents;
 import io.penstock.jetstream.runtime.ClusterApi;
 import io.penstock.jetstream.runtime.Resources;
 import io.penstock.jetstream.runtime.RestoreTarget;
@@ -86,6 +87,7 @@ final class BackupRequests {
         if (!given.name().equals(name)) {
             throw JsError.STREAM_MISMATCH.raise();
         }
+        given = AccountPolicy.create(call.account(), null, given);
         ClusterApi cluster = call.account().host().clusterApi();
         RestoreTarget target = cluster == null
                 ? new RestoredAlone(options, changes, call.account(), given)
@@ -95,10 +97,11 @@ final class BackupRequests {
                 target,
                 terms(call.account(), target.config()),
                 subject -> Responder.ok(call, RESTORE, JetStreamJson.object().put("deliver_subject", subject)),
-                BackupRequests::restored);
+                (last, info, error) -> restored(last, name, info, error));
     }
 
-    private static void restored(ApiCall call, ObjectNode info, ApiError error) {
+    private static void restored(ApiCall call, String name, ObjectNode info, ApiError error) {
+        AuditEvents.restored(call, name, error);
         if (error != null) {
             Responder.error(call, RESTORED, error);
         } else {

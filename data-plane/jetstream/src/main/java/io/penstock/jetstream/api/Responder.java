@@ -2,6 +2,7 @@ package io.penstock.jetstream.api;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.runtime.ApiCall;
+import io.penstock.jetstream.runtime.AuditEvents;
 import io.penstock.jetstream.state.Headers;
 import io.penstock.jetstream.state.StreamSet;
 import io.penstock.protocol.jetstream.ApiError;
@@ -15,7 +16,7 @@ public final class Responder {
     private Responder() {}
 
     public static void ok(ApiCall call, String type, ObjectNode fields) {
-        send(call, false, answer(type, null, fields));
+        send(call, null, answer(type, null, fields));
     }
 
     public static void success(ApiCall call, String type) {
@@ -30,7 +31,7 @@ public final class Responder {
     }
 
     public static void error(ApiCall call, String type, ApiError error) {
-        send(call, true, error(type, error));
+        send(call, error, error(type, error));
     }
 
     static byte[] error(String type, ApiError error) {
@@ -65,11 +66,12 @@ public final class Responder {
         return JetStreamJson.write(response);
     }
 
-    private static void send(ApiCall call, boolean failed, byte[] bytes) {
-        call.account().countApi(failed);
+    private static void send(ApiCall call, ApiError error, byte[] bytes) {
+        call.account().countApi(error != null);
         if (call.reply() != null) {
             call.account().send(call.reply(), null, Headers.NONE, bytes);
         }
         call.account().advisories().audit(call, bytes);
+        AuditEvents.answered(call, error);
     }
 }

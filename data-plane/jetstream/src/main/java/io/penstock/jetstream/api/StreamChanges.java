@@ -39,12 +39,14 @@ final class StreamChanges {
         if (given.sealed()) {
             throw JsError.STREAM_INVALID_CONFIG.raise("stream configuration for create can not be sealed");
         }
-        StreamConfig config = rules(account, given, request.pedantic()).check(given);
-        if (config.numReplicas() > 1) {
-            throw JsError.STREAM_REPLICAS_NOT_SUPPORTED.raise();
-        }
         change(call, "stream_create_response", engine -> {
             StreamRuntime existing = account.stream(name);
+            StreamConfig wanted = AccountPolicy.create(
+                    account, existing == null ? null : existing.machine().config(), given);
+            StreamConfig config = rules(account, wanted, request.pedantic()).check(wanted);
+            if (config.numReplicas() > 1) {
+                throw JsError.STREAM_REPLICAS_NOT_SUPPORTED.raise();
+            }
             if (existing != null) {
                 if (!existing.machine().config().equals(config)) {
                     throw JsError.STREAM_NAME_EXIST.raise();
@@ -76,8 +78,8 @@ final class StreamChanges {
         change(call, "stream_update_response", engine -> {
             StreamRuntime stream = JsApi.stream(call, name);
             StreamConfig before = stream.machine().config();
-            StreamConfig config =
-                    rules(account, request.config(), request.pedantic()).checkUpdate(before, request.config());
+            StreamConfig wanted = AccountPolicy.update(call, before, request.config());
+            StreamConfig config = rules(account, wanted, request.pedantic()).checkUpdate(before, wanted);
             checkOverlap(account, name, config);
             checkConsumers(stream, config);
             checkLimits(account, config, Math.max(0, before.maxBytes()), false);
@@ -223,6 +225,7 @@ final class StreamChanges {
             if (stream == null) {
                 throw JsError.STREAM_NOT_FOUND.raise();
             }
+            DeletionProtection.checkDelete(call, stream.machine().config());
             engine.propose(
                     RecordType.STREAM_DELETE,
                     stream.id(),

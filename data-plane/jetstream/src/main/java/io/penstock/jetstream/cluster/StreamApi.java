@@ -2,7 +2,9 @@ package io.penstock.jetstream.cluster;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.consensus.RaftGroup;
+import io.penstock.jetstream.api.AccountPolicy;
 import io.penstock.jetstream.api.ClusterBodies;
+import io.penstock.jetstream.api.DeletionProtection;
 import io.penstock.jetstream.api.InfoWithoutQuorum;
 import io.penstock.jetstream.api.JsApi;
 import io.penstock.jetstream.api.Responder;
@@ -304,24 +306,6 @@ final class StreamApi {
                 host.options(), Usages.limits(account, Math.max(1, config.numReplicas())), pedantic);
     }
 
-    /**
-     * Gives who names no number of replicas the account's. A stream that is there keeps its own: programs declare their
-     * streams at each start, and must neither fail nor scale them because the account's number has changed.
-     */
-    private StreamConfig withReplicas(AccountRuntime account, String name, StreamConfig asked) {
-        int usual = account.limits() == null ? 1 : account.limits().defaultReplicas();
-        if (asked.numReplicas() != 0 || usual == 1) {
-            return asked;
-        }
-        StreamAssignment existing = machine.state().stream(account.name(), name);
-        return asked.toBuilder()
-                .numReplicas(
-                        existing == null
-                                ? usual
-                                : machine.state().desired(existing).numReplicas())
-                .build();
-    }
-
     private static StreamAssignment.Request request(ApiCall call, boolean create) {
         return new StreamAssignment.Request(create, call.subject(), call.reply(), call.body(), call.origin());
     }
@@ -333,14 +317,15 @@ final class StreamApi {
         if (asked.config().sealed()) {
             throw JsError.STREAM_INVALID_CONFIG.raise("stream configuration for create can not be sealed");
         }
-        StreamConfig wanted = withReplicas(account, name, asked.config());
-        StreamConfig config = rules(account, wanted, asked.pedantic()).check(wanted);
         change(call, "stream_create_response", () -> {
             StreamAssignment existing = machine.state().stream(account.name(), name);
+            StreamConfig before = existing == null ? null : machine.state().desired(existing);
+            StreamConfig wanted = AccountPolicy.create(account, before, asked.config());
+            StreamConfig config = rules(account, wanted, asked.pedantic()).check(wanted);
             List<MetaRecord> records = new ArrayList<>();
             String group;
             if (existing != null) {
-                if (!machine.state().desired(existing).equals(config)) {
+                if (!config.equals(before)) {
                     throw JsError.STREAM_NAME_EXIST.raise();
                 }
                 if (!existing.target().isEmpty()) {
@@ -404,7 +389,7 @@ final class StreamApi {
         change(call, UPDATE_TYPE, () -> {
             StreamAssignment existing = existing(account.name(), name);
             StreamConfig before = machine.state().desired(existing);
-            StreamConfig wanted = withReplicas(account, name, asked.config());
+            StreamConfig wanted = AccountPolicy.update(call, before, asked.config());
             StreamConfig config = rules(account, wanted, asked.pedantic()).checkUpdate(before, wanted);
             overlap(account.name(), config);
             new Usages(machine.state()).check(account, config, before);
@@ -435,6 +420,7 @@ final class StreamApi {
         AccountRuntime account = call.account();
         change(call, "stream_delete_response", () -> {
             StreamAssignment existing = existing(account.name(), name);
+            DeletionProtection.checkDelete(call, machine.state().desired(existing));
             propose(
                     call,
                     "stream_delete_response",

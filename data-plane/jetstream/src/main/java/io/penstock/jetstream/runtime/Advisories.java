@@ -244,10 +244,10 @@ public final class Advisories {
         send(subject, node);
     }
 
-    /** A request was answered. */
+    /** A request was answered. The tenant does not hear those of the control plane. */
     public void audit(ApiCall call, byte[] response) {
         String subject = ADVISORY + "API";
-        if (unheard(subject)) {
+        if (call.management() || unheard(subject)) {
             return;
         }
         ObjectNode node = event(TYPE + "api_audit").put("server", host.options().serverName());
@@ -262,7 +262,7 @@ public final class Advisories {
 
     private ObjectNode client(MessageOrigin origin) {
         ObjectNode node = JetStreamJson.object();
-        if (origin == null) {
+        if (origin == null || origin.management()) {
             return node;
         }
         if (origin.startNanos() > 0) {

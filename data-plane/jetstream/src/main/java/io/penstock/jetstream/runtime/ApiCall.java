@@ -24,6 +24,11 @@ public record ApiCall(
         return headers.length == 0 ? null : Headers.value(headers, "Penstock-Consistency");
     }
 
+    /** Whether the control plane asks, and not a client of the tenant. */
+    public boolean management() {
+        return origin != null && origin.management();
+    }
+
     /** The token of the subject that names a stream, as it stands there; null when there is none. */
     static String stream(String subject) {
         String[] tokens = subject.split("\\.", -1);

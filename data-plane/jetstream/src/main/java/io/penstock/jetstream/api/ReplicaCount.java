@@ -1,0 +1,47 @@
+package io.penstock.jetstream.api;
+
+import static io.penstock.jetstream.api.MetadataFlag.SINGLE_REPLICA;
+
+import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.PersistMode;
+import io.penstock.protocol.jetstream.StreamConfig;
+
+/**
+ * Applies an account's default and minimum number of replicas to a request. An existing stream keeps its own number:
+ * programs declare their streams at each start, and must neither fail nor scale them because of the account's settings.
+ */
+final class ReplicaCount {
+    private ReplicaCount() {}
+
+    /** @param existing the stream's present configuration; null for a new stream */
+    static StreamConfig apply(JetStreamLimits limits, StreamConfig existing, StreamConfig asked) {
+        int wanted = asked.numReplicas();
+        int replicas = wanted < 0 ? wanted : of(limits, existing, asked);
+        if (replicas > 1 && wanted <= 1 && limits.minReplicas() > 1 && asked.persistMode() == PersistMode.ASYNC) {
+            throw JsError.STREAM_INVALID_CONFIG.raise("async persist mode is not supported on replicated streams, and"
+                    + " the account's minimum is " + limits.minReplicas() + " replicas: set the stream metadata "
+                    + SINGLE_REPLICA.key() + " to \"true\"");
+        }
+        return replicas == wanted
+                ? asked
+                : asked.toBuilder().numReplicas(replicas).build();
+    }
+
+    private static int of(JetStreamLimits limits, StreamConfig existing, StreamConfig asked) {
+        int wanted = asked.numReplicas();
+        int minimum = SINGLE_REPLICA.isSet(asked) ? 1 : limits.minReplicas();
+        if (existing == null) {
+            int usual = SINGLE_REPLICA.isSet(asked) ? 1 : limits.defaultReplicas();
+            return Math.max(minimum, wanted == 0 ? usual : wanted);
+        }
+        if (wanted == 0) {
+            // Without account settings, no number means one replica, as in nats-server.
+            return limits.defaultReplicas() == 1 && limits.minReplicas() == 1 ? 1 : existing.numReplicas();
+        }
+        if (wanted >= minimum) {
+            return wanted;
+        }
+        return wanted <= existing.numReplicas() ? existing.numReplicas() : minimum;
+    }
+}
