@@ -201,7 +201,9 @@ final class ConsumerChanges {
     }
 
     void reset(ApiCall call, String streamName, String name) throws InvalidJsonException {
-        Requests.Reset request = JsApi.optional(call, Requests.Reset.class, false);
+        Requests.Reset request = call.body().length == 0
+                ? new Requests.Reset(0)
+                : JetStreamJson.readOne(call.body(), Requests.Reset.class);
         StreamRuntime stream = JsApi.stream(call, streamName);
         ConsumerRuntime consumer = ConsumerRequests.consumer(stream, name);
         if (request.seq() > 0) {

@@ -96,14 +96,14 @@ final class DirectGet {
     /** The request, or null when it was answered because it is none. */
     private static MessageGetRequest request(ApiCall call, String[] tokens) {
         boolean bySubject = tokens.length > 5;
-        if (JsApi.isBlank(call.body()) && !bySubject) {
+        if (call.body().length == 0 && !bySubject) {
             status(call, "408 Empty Request", "");
             return null;
         }
         MessageGetRequest request;
         try {
-            byte[] body = JsApi.isBlank(call.body()) ? new byte[] {'{', '}'} : call.body();
-            request = JetStreamJson.read(body, MessageGetRequest.class, false);
+            byte[] body = call.body().length == 0 ? new byte[] {'{', '}'} : call.body();
+            request = JetStreamJson.readOne(body, MessageGetRequest.class);
         } catch (InvalidJsonException e) {
             status(call, "408 Malformed Request", "");
             return null;
@@ -113,7 +113,10 @@ final class DirectGet {
                     || !request.lastBySubj().isEmpty()
                     || !request.nextBySubj().isEmpty()
                     || !request.multiLast().isEmpty()
-                    || request.startTime() != null) {
+                    || request.startTime() != null
+                    || request.batch() != 0
+                    || request.upToSeq() != 0
+                    || request.upToTime() != null) {
                 status(call, "408 Bad Request", "");
                 return null;
             }
@@ -140,9 +143,11 @@ final class DirectGet {
     }
 
     private static boolean isValid(MessageGetRequest r) {
+        if ((r.upToSeq() > 0 && r.upToTime() != null) || (r.seq() > 0 && r.startTime() != null)) {
+            return false;
+        }
         if (!r.multiLast().isEmpty()) {
-            boolean bounds = r.upToSeq() > 0 && r.upToTime() != null;
-            return r.lastBySubj().isEmpty() && r.nextBySubj().isEmpty() && !bounds;
+            return r.lastBySubj().isEmpty() && r.nextBySubj().isEmpty();
         }
         if (r.batch() > 0 && !r.lastBySubj().isEmpty()) {
             return false;

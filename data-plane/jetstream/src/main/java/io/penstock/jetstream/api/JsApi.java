@@ -18,14 +18,16 @@ import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import java.io.Serial;
-import java.util.Arrays;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Takes a request of the API to whoever answers it. Called on the loop. */
 public final class JsApi implements Host.ApiHandler {
     private static final Logger LOG = LoggerFactory.getLogger(JsApi.class);
+    private static final Pattern EMPTY_OBJECT = Pattern.compile("[ \\t\\r\\n]*+\\{[ \\t\\r\\n]*+}[ \\t\\r\\n]*+");
 
     private final StreamRequests streams;
     private final StreamChanges changes;
@@ -252,15 +254,8 @@ public final class JsApi implements Host.ApiHandler {
 
     /** Whether the request asks for a level of the API above ours. */
     static boolean levelTooHigh(ApiCall call) {
-        String asked = call.headers().length == 0 ? null : Headers.value(call.headers(), "Nats-Required-Api-Level");
-        if (asked == null) {
-            return false;
-        }
-        try {
-            return Integer.parseInt(asked) > ServerIdentity.API_LEVEL;
-        } catch (NumberFormatException e) {
-            return true;
-        }
+        long level = Headers.requiredLevel(Headers.value(call.headers(), "Nats-Required-Api-Level"));
+        return level < 0 || level > ServerIdentity.API_LEVEL;
     }
 
     /** What an account without JetStream is answered on a subject of the API; null when that is no request. Any thread. */
@@ -353,9 +348,12 @@ public final class JsApi implements Host.ApiHandler {
         return false;
     }
 
-    /** Whether the body is nothing or an empty object. */
+    /** Whether the body is nothing or an object without fields. */
     static boolean isEmpty(byte[] body) {
-        return isBlank(body) || Arrays.equals(body, new byte[] {'{', '}'});
+        return body.length == 0
+                || EMPTY_OBJECT
+                        .matcher(new String(body, StandardCharsets.ISO_8859_1))
+                        .matches();
     }
 
     /** Sees to it that a request without a body has none. */

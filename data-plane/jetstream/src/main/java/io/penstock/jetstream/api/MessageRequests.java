@@ -6,15 +6,19 @@ import io.penstock.jetstream.runtime.ApiCall;
 import io.penstock.jetstream.runtime.StreamRuntime;
 import io.penstock.jetstream.state.ByteWriter;
 import io.penstock.jetstream.state.RecordType;
+import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.StreamSet;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.MessageGetRequest;
+import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.storage.StoredMessage;
+import io.penstock.storage.StreamState;
 import io.penstock.storage.StreamStore;
 
 /** Requests for single stored messages. */
@@ -26,7 +30,7 @@ final class MessageRequests {
     }
 
     void get(ApiCall call, String name) throws InvalidJsonException {
-        if (call.body().length == 0) {
+        if (JsApi.isEmpty(call.body())) {
             throw JsError.BAD_REQUEST.raise();
         }
         MessageGetRequest request = JetStreamJson.read(call.body(), MessageGetRequest.class, options.strict());
@@ -81,7 +85,7 @@ final class MessageRequests {
     }
 
     void delete(ApiCall call, String name) throws InvalidJsonException {
-        if (call.body().length == 0) {
+        if (JsApi.isEmpty(call.body())) {
             throw JsError.BAD_REQUEST.raise();
         }
         Requests.MessageDelete request =
@@ -109,10 +113,22 @@ final class MessageRequests {
             Responder.refused(call, type, refused);
         } else if (Boolean.TRUE.equals(result)) {
             Responder.success(call, type);
-        } else if (sequence > stream.machine().store().state().lastSequence()) {
-            Responder.error(call, type, JsError.STREAM_MSG_DELETE_FAILED.of("stream store EOF"));
         } else {
-            Responder.error(call, type, JsError.SEQUENCE_NOT_FOUND.of(Long.toString(sequence)));
+            Responder.error(call, type, absent(stream.machine(), sequence));
         }
+    }
+
+    /** Clients branch on these codes: only a file stream tells a sequence outside its range from a gap within. */
+    private static ApiError absent(StreamMachine stream, long sequence) {
+        StreamState state = stream.store().state();
+        if (stream.config().storage() == StorageType.FILE) {
+            if (sequence > state.lastSequence()) {
+                return JsError.STREAM_MSG_DELETE_FAILED.of("stream store EOF");
+            }
+            if (state.messages() == 0 || sequence < state.firstSequence()) {
+                return JsError.STREAM_MSG_DELETE_FAILED.of("no message found");
+            }
+        }
+        return JsError.SEQUENCE_NOT_FOUND.of(Long.toString(sequence));
     }
 }

@@ -46,7 +46,7 @@ record AckBody(Kind kind, String argument, long delayNanos) {
             return new AckBody(Kind.NEXT, text.substring(4), 0);
         }
         if (text.startsWith("-NAK")) {
-            return new AckBody(Kind.NAK, "", delay(text.substring(4).strip()));
+            return new AckBody(Kind.NAK, "", Math.min(delay(text.substring(4).strip()), GoTime.LONGEST_WAIT));
         }
         if (text.equals("+WPI")) {
             return new AckBody(Kind.PROGRESS, "", 0);
@@ -66,7 +66,7 @@ record AckBody(Kind kind, String argument, long delayNanos) {
     private static long delay(String text) {
         try {
             if (text.startsWith("{")) {
-                return JetStreamJson.read(text.getBytes(StandardCharsets.UTF_8), NakOptions.class, false)
+                return JetStreamJson.readOne(text.getBytes(StandardCharsets.UTF_8), NakOptions.class)
                         .delay();
             }
             return text.isEmpty() ? 0 : GoTime.parseDuration(text);

@@ -1,7 +1,12 @@
 package io.penstock.jetstream.runtime;
 
+import io.penstock.protocol.jetstream.GoTime;
+
 /** A pull request that waits for messages. Owned by the loop. */
 final class PullWaiter {
+    /** No request keeps the loop busy with heartbeats more frequent than this. */
+    private static final long SHORTEST_HEARTBEAT = 1_000_000L;
+
     private final String reply;
     private final long expires;
     private final boolean noWait;
@@ -17,7 +22,7 @@ final class PullWaiter {
      *
      * @param maxBytes most bytes to send, 0 for no limit
      * @param expires nanoseconds since the epoch, 0 for never
-     * @param heartbeat pause between heartbeats in nanoseconds, 0 for none
+     * @param heartbeat pause between heartbeats in nanoseconds, 0 or less for none
      */
     PullWaiter(String reply, int batch, long maxBytes, boolean noWait, long expires, long heartbeat, long now) {
         this.reply = reply;
@@ -26,8 +31,8 @@ final class PullWaiter {
         this.limitsBytes = maxBytes > 0;
         this.noWait = noWait;
         this.expires = expires;
-        this.heartbeat = heartbeat;
-        this.nextHeartbeat = heartbeat == 0 ? Long.MAX_VALUE : now + heartbeat;
+        this.heartbeat = heartbeat <= 0 ? 0 : Math.clamp(heartbeat, SHORTEST_HEARTBEAT, GoTime.LONGEST_WAIT);
+        this.nextHeartbeat = this.heartbeat == 0 ? Long.MAX_VALUE : now + this.heartbeat;
     }
 
     String reply() {

@@ -51,8 +51,8 @@ final class BatchChecks {
         if (refused == null) {
             refused = sequences(headers, subject);
         }
-        if (refused == null && headers.unsupported != PublishHeaders.Unsupported.NONE) {
-            refused = PublishChecks.unsupported(headers.unsupported);
+        if (refused == null) {
+            refused = PublishChecks.schedule(headers, subject);
         }
         if (refused == null && headers.rollup != null) {
             refused = rollup(headers, subject);
@@ -77,10 +77,8 @@ final class BatchChecks {
         if (headerBytes > PublishChecks.MAX_HEADERS) {
             return JsError.STREAM_HEADER_EXCEEDS_MAXIMUM.of();
         }
-        if (headers.unsupported == PublishHeaders.Unsupported.COUNTER) {
-            return PublishChecks.unsupported(headers.unsupported);
-        }
-        return PublishChecks.streamAndLifetime(stream, headers);
+        ApiError refused = PublishChecks.counterAndStream(stream, headers);
+        return refused == null ? PublishChecks.lifetime(stream, headers) : refused;
     }
 
     private ApiError id(PublishHeaders headers) {

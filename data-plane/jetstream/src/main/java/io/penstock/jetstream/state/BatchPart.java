@@ -35,18 +35,18 @@ public record BatchPart(String id, int idBytes, long sequence, Commit commit, lo
     /** What the header block says, or null when the message belongs to no batch. */
     public static BatchPart of(byte[] bytes, int offset, int length) {
         int end = offset + length;
-        String id = value(bytes, offset, end, ID);
+        String id = Headers.value(bytes, offset, end, ID);
         if (id == null || id.isEmpty()) {
             return null;
         }
-        String commit = value(bytes, offset, end, COMMIT);
-        String level = value(bytes, offset, end, LEVEL);
+        String commit = Headers.value(bytes, offset, end, COMMIT);
+        String level = Headers.value(bytes, offset, end, LEVEL);
         return new BatchPart(
                 new String(id.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8),
                 id.length(),
-                number(value(bytes, offset, end, SEQUENCE)),
+                number(Headers.value(bytes, offset, end, SEQUENCE)),
                 commit(commit),
-                level == null || level.isEmpty() ? 0 : number(level));
+                Headers.requiredLevel(level));
     }
 
     private static Commit commit(String value) {
@@ -58,67 +58,31 @@ public record BatchPart(String id, int idBytes, long sequence, Commit commit, lo
         };
     }
 
+    /** Any uint64 is a place in a batch. One that a long cannot hold is beyond every limit. */
     private static long number(String value) {
-        if (value == null || value.isEmpty() || value.length() > 18) {
+        if (value == null || value.startsWith("+")) {
             return MISSING;
         }
-        for (int i = 0; i < value.length(); i++) {
-            if (value.charAt(i) < '0' || value.charAt(i) > '9') {
-                return MISSING;
-            }
+        try {
+            long number = Long.parseUnsignedLong(value);
+            return number < 0 ? Long.MAX_VALUE : number;
+        } catch (NumberFormatException e) {
+            return MISSING;
         }
-        return Long.parseLong(value);
-    }
-
-    /** The first value of a header as bytes of the wire, or null. */
-    private static String value(byte[] bytes, int offset, int end, String name) {
-        int line = nextLine(bytes, offset, end);
-        while (line < end) {
-            int next = nextLine(bytes, line, end);
-            if (names(bytes, line, next, name)) {
-                int from = line + name.length() + 1;
-                return new String(bytes, from, next - from, StandardCharsets.ISO_8859_1).strip();
-            }
-            line = next;
-        }
-        return null;
-    }
-
-    private static boolean names(byte[] bytes, int line, int next, String name) {
-        if (next - line <= name.length() || bytes[line + name.length()] != ':') {
-            return false;
-        }
-        for (int i = 0; i < name.length(); i++) {
-            if (bytes[line + i] != name.charAt(i)) {
-                return false;
-            }
-        }
-        return true;
-    }
-
-    private static int nextLine(byte[] bytes, int from, int end) {
-        for (int i = from; i < end; i++) {
-            if (bytes[i] == '\n') {
-                return i + 1;
-            }
-        }
-        return end;
     }
 
     /** The header block as it is stored: without the level asked for; null when it is as it came. */
     public static byte[] withoutLevel(byte[] bytes, int offset, int length) {
         int end = offset + length;
-        int line = nextLine(bytes, offset, end);
-        while (line < end) {
-            int next = nextLine(bytes, line, end);
-            if (names(bytes, line, next, LEVEL)) {
-                byte[] left = new byte[length - (next - line)];
-                System.arraycopy(bytes, offset, left, 0, line - offset);
-                System.arraycopy(bytes, next, left, line - offset, end - next);
-                return left;
-            }
-            line = next;
+        String level = Headers.value(bytes, offset, end, LEVEL);
+        if (level == null || level.isEmpty()) {
+            return null;
         }
-        return null;
+        int line = Headers.find(bytes, offset, end, LEVEL);
+        int next = Math.min(end, Headers.lineEnd(bytes, line, end) + 2);
+        byte[] left = new byte[length - (next - line)];
+        System.arraycopy(bytes, offset, left, 0, line - offset);
+        System.arraycopy(bytes, next, left, line - offset, end - next);
+        return left;
     }
 }

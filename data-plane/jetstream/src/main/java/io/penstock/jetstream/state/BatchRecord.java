@@ -11,8 +11,9 @@ import java.util.List;
  * </pre>
  *
  * @param array what offsets of the messages point into
+ * @param legacy whether its headers are read by the rules of {@link LegacyHeaders}
  */
-public record BatchRecord(String id, byte[] array, List<Message> messages) {
+public record BatchRecord(String id, byte[] array, List<Message> messages, boolean legacy) {
     /** One message of the batch. */
     public record Message(String subject, int headersOffset, int headersLength, int payloadOffset, int payloadLength) {}
 
@@ -47,13 +48,17 @@ public record BatchRecord(String id, byte[] array, List<Message> messages) {
     /** Reads a whole record. */
     public static BatchRecord of(byte[] record, int length) {
         ByteReader in = new ByteReader(record, 0, length);
-        in.u8();
+        boolean legacy = in.u8() == RecordType.PUBLISH_BATCH.code();
         in.varint();
-        return read(in);
+        return read(in, legacy);
     }
 
     /** Reads the body; the messages point into the reader's array. */
     static BatchRecord read(ByteReader in) {
+        return read(in, true);
+    }
+
+    static BatchRecord read(ByteReader in, boolean legacy) {
         String id = in.text();
         int count = (int) in.varint();
         List<Message> messages = new ArrayList<>(Math.min(count, 1 << 16));
@@ -67,6 +72,6 @@ public record BatchRecord(String id, byte[] array, List<Message> messages) {
             in.skip(payloadLength);
             messages.add(new Message(subject, headersOffset, headersLength, payloadOffset, payloadLength));
         }
-        return new BatchRecord(id, in.array(), messages);
+        return new BatchRecord(id, in.array(), messages, legacy);
     }
 }

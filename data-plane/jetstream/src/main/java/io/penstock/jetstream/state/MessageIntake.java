@@ -2,6 +2,7 @@ package io.penstock.jetstream.state;
 
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.storage.StreamStore;
 import java.util.ArrayList;
@@ -38,7 +39,7 @@ final class MessageIntake {
 
     /** Notes what the headers of a message say that is there already: its id, while the window lasts, and its end. */
     void restored(long sequence, long timestamp, byte[] block, long now) {
-        headers.parse(block, 0, block.length);
+        headers.parse(block, 0, block.length, false);
         lastMessageId = headers.messageId == null ? "" : headers.messageId;
         if (headers.messageId != null && now - timestamp < stream.config().duplicateWindow()) {
             dedupe.add(headers.messageId, sequence, timestamp);
@@ -58,10 +59,33 @@ final class MessageIntake {
             int payloadOffset,
             int payloadLength,
             PublishResult result) {
+        publish(
+                false,
+                now,
+                publishedSubject,
+                bytes,
+                headersOffset,
+                headersLength,
+                payloadOffset,
+                payloadLength,
+                result);
+    }
+
+    /** The same; with {@code legacy} the headers are read by the rules of {@link LegacyHeaders}. */
+    void publish(
+            boolean legacy,
+            long now,
+            String publishedSubject,
+            byte[] bytes,
+            int headersOffset,
+            int headersLength,
+            int payloadOffset,
+            int payloadLength,
+            PublishResult result) {
         result.clear();
         String subject = transformed(publishedSubject, store.state().lastSequence() + 1);
         result.subject = subject;
-        headers.parse(bytes, headersOffset, headersLength);
+        headers.parse(bytes, headersOffset, headersLength, legacy);
         ApiError refused = PublishChecks.beforeDedupe(stream, headers, subject, headersLength, payloadLength);
         if (refused == null && headers.messageId != null && stream.config().duplicateWindow() > 0) {
             long first = dedupe.find(headers.messageId, now, stream.config().duplicateWindow());
@@ -107,7 +131,7 @@ final class MessageIntake {
         for (BatchRecord.Message part : batch.messages()) {
             String subject = transformed(part.subject(), next++);
             subjects.add(subject);
-            headers.parse(batch.array(), part.headersOffset(), part.headersLength());
+            headers.parse(batch.array(), part.headersOffset(), part.headersLength(), batch.legacy());
             refused = checks.next(headers, subject, part.headersLength(), part.payloadLength());
             if (refused != null) {
                 return BatchResult.refused(refused);
@@ -123,7 +147,7 @@ final class MessageIntake {
     private PublishResult storeOf(long now, BatchRecord batch, BatchRecord.Message part, String subject) {
         PublishResult result = new PublishResult();
         result.subject = subject;
-        headers.parse(batch.array(), part.headersOffset(), part.headersLength());
+        headers.parse(batch.array(), part.headersOffset(), part.headersLength(), batch.legacy());
         message.of(
                 batch.array(), part.headersOffset(), part.headersLength(), part.payloadOffset(), part.payloadLength());
         storeWanted(now, subject, result);
@@ -142,11 +166,21 @@ final class MessageIntake {
 
     /** Makes the message a copy without what only its receivers were to see. */
     private void dropRequestInfo() {
-        int left = message.headersLength - (headers.requestInfoEnd - headers.requestInfoStart);
-        byte[] copy = new byte[left + message.payloadLength];
-        int before = headers.requestInfoStart - message.headersOffset;
-        System.arraycopy(message.array, message.headersOffset, copy, 0, before);
-        System.arraycopy(message.array, headers.requestInfoEnd, copy, before, left - before);
+        byte[] copy = new byte[message.headersLength + message.payloadLength];
+        int end = message.headersOffset + message.headersLength;
+        int from = message.headersOffset;
+        int left = 0;
+        while (headers.requestInfoStart >= 0) {
+            System.arraycopy(message.array, from, copy, left, headers.requestInfoStart - from);
+            left += headers.requestInfoStart - from;
+            from = headers.requestInfoEnd;
+            if (headers.legacy) {
+                break;
+            }
+            headers.findRequestInfo(message.array, from - 2, end);
+        }
+        System.arraycopy(message.array, from, copy, left, end - from);
+        left += end - from;
         System.arraycopy(message.array, message.payloadOffset, copy, left, message.payloadLength);
         // A block of nothing but its first line and the blank line is no block.
         int kept = left <= "NATS/1.0\r\n\r\n".length() ? 0 : left;
@@ -160,6 +194,9 @@ final class MessageIntake {
             store.skip(sequence, now);
             accepted(sequence, now, result);
             stream.events().skipped(sequence);
+            if (headers.rollup != null && !headers.legacy) {
+                rollup(sequence, subject);
+            }
             return;
         }
         if (stream.config().republish() != null) {
@@ -197,7 +234,7 @@ final class MessageIntake {
             long lifetime = headers.ttlNanos;
             if (stream.config().subjectDeleteMarkerTtl() > lifetime
                     && stream.config().maxMsgsPerSubject() != 1) {
-                lifetime = stream.config().subjectDeleteMarkerTtl();
+                lifetime = Math.min(stream.config().subjectDeleteMarkerTtl(), GoTime.LONGEST_WAIT);
             }
             stream.expiry().add(sequence, now + lifetime);
         } else {

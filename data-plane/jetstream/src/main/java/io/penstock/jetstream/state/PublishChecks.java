@@ -9,10 +9,13 @@ import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StreamState;
 import io.penstock.storage.StreamStore;
 import io.penstock.storage.SubjectState;
+import java.util.regex.Pattern;
 
 /** Decides whether a stream takes a message, in the order in which clients know the errors. */
 final class PublishChecks {
     static final int MAX_HEADERS = 65_535;
+
+    private static final Pattern INTEGER = Pattern.compile("[+-]?[0-9]+");
 
     private PublishChecks() {}
 
@@ -36,12 +39,15 @@ final class PublishChecks {
             // Messages of batches come as one record.
             return JsError.ATOMIC_PUBLISH_DISABLED.of();
         }
-        if (headers.unsupported != PublishHeaders.Unsupported.NONE) {
-            return unsupported(headers.unsupported);
+        ApiError refused = counterAndStream(stream, headers);
+        if (refused == null && headers.ttlNanos != PublishHeaders.TTL_INVALID) {
+            refused = lifetime(stream, headers);
         }
-        ApiError refused = streamAndLifetime(stream, headers);
         if (refused == null) {
             refused = sequences(stream, headers, subject);
+        }
+        if (refused == null) {
+            refused = schedule(headers, subject);
         }
         if (refused != null) {
             return refused;
@@ -49,32 +55,41 @@ final class PublishChecks {
         return headers.source == null ? null : JsError.MESSAGE_SOURCE_HDR_NOT_ALLOWED.of();
     }
 
-    /** Whether the message is meant for another stream, or asks for a lifetime it cannot have; null when neither. */
-    static ApiError streamAndLifetime(StreamMachine stream, PublishHeaders headers) {
-        StreamConfig config = stream.config();
-        if (headers.expectedStream != null
-                && !headers.expectedStream.isEmpty()
-                && !headers.expectedStream.equals(config.name())) {
-            return JsError.STREAM_NOT_MATCH.of();
+    /** Whether the message is meant for a counter or for another stream; null when neither. */
+    static ApiError counterAndStream(StreamMachine stream, PublishHeaders headers) {
+        if (headers.increment != null) {
+            return INTEGER.matcher(headers.increment).matches()
+                    ? JsError.MESSAGE_INCR_DISABLED.of()
+                    : JsError.MESSAGE_INCR_INVALID.of();
         }
-        if (headers.ttlNanos != 0) {
-            if (!config.allowMsgTtl()) {
-                return JsError.MESSAGE_TTL_DISABLED.of();
-            }
-            if (headers.ttlNanos == PublishHeaders.TTL_INVALID) {
-                return JsError.MESSAGE_TTL_INVALID.of();
-            }
-        }
-        return null;
+        boolean other = headers.expectedStream != null
+                && !headers.expectedStream.equals(stream.config().name());
+        return other ? JsError.STREAM_NOT_MATCH.of() : null;
     }
 
-    static ApiError unsupported(PublishHeaders.Unsupported feature) {
-        return switch (feature) {
-            case COUNTER -> JsError.MESSAGE_INCR_DISABLED.of();
-            case SCHEDULE -> JsError.MESSAGE_SCHEDULES_DISABLED.of();
-            case SCHEDULER -> JsError.MESSAGE_SCHEDULES_SCHEDULER_INVALID.of();
-            case NONE -> null;
-        };
+    /** Whether the message asks for a lifetime it cannot have; null when it does not. */
+    static ApiError lifetime(StreamMachine stream, PublishHeaders headers) {
+        if (headers.ttlNanos != 0 && !stream.config().allowMsgTtl()) {
+            return JsError.MESSAGE_TTL_DISABLED.of();
+        }
+        return headers.ttlNanos == PublishHeaders.TTL_INVALID ? JsError.MESSAGE_TTL_INVALID.of() : null;
+    }
+
+    /** The error for a message that sets or ends a schedule; null when it does neither. */
+    static ApiError schedule(PublishHeaders headers, String subject) {
+        if (headers.schedule) {
+            return JsError.MESSAGE_SCHEDULES_DISABLED.of();
+        }
+        if (headers.scheduleNext == null && headers.scheduler == null) {
+            return null;
+        }
+        boolean endsSchedule = "purge".equals(headers.scheduleNext)
+                && headers.scheduler != null
+                && !headers.scheduler.equals(subject)
+                && Subjects.isValidLiteral(headers.scheduler);
+        return endsSchedule
+                ? JsError.MESSAGE_SCHEDULES_DISABLED.of()
+                : JsError.MESSAGE_SCHEDULES_SCHEDULER_INVALID.of();
     }
 
     private static ApiError sequences(StreamMachine stream, PublishHeaders headers, String subject) {
@@ -110,7 +125,10 @@ final class PublishChecks {
         if (headers.expectedLastMessageId != null && !headers.expectedLastMessageId.equals(stream.lastMessageId())) {
             return JsError.STREAM_WRONG_LAST_MSG_ID.of(stream.lastMessageId());
         }
-        return headers.rollup == null ? null : rollup(stream, headers);
+        ApiError refused = headers.rollup == null ? null : rollup(stream, headers);
+        return refused == null && headers.ttlNanos == PublishHeaders.TTL_INVALID
+                ? JsError.MESSAGE_TTL_INVALID.of()
+                : refused;
     }
 
     /** Whether the stream takes messages that replace others; null when it does. */
@@ -121,9 +139,13 @@ final class PublishChecks {
         }
         if (!headers.rollup.equalsIgnoreCase("sub") && !headers.rollup.equalsIgnoreCase("all")) {
             return JsError.STREAM_ROLLUP_FAILED.of(
-                    "rollup value invalid: \"" + headers.rollup.toLowerCase(java.util.Locale.ROOT) + "\"");
+                    "rollup value invalid: " + quoted(headers.rollup.toLowerCase(java.util.Locale.ROOT)));
         }
         return null;
+    }
+
+    private static String quoted(String value) {
+        return '"' + value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\t", "\\t") + '"';
     }
 
     /** Whether the limits of a stream that discards the new leave no room, or null. */

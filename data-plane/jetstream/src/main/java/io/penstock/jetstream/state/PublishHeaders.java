@@ -1,12 +1,13 @@
 package io.penstock.jetstream.state;
 
-import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.GoTime;
 import java.nio.charset.StandardCharsets;
 
 /**
  * What the headers of a message ask of the stream that stores it. One instance is filled again and again by the loop
  * that owns it; it keeps nothing of the bytes it read.
+ *
+ * <p>Headers are read as nats-server reads them, see {@link Headers}. An empty value asks for nothing.
  */
 final class PublishHeaders {
     /** Lifetime meaning that the message never ends. */
@@ -15,13 +16,10 @@ final class PublishHeaders {
     /** Lifetime that could not be understood. */
     static final long TTL_INVALID = -2;
 
-    /** Which features of headers a message uses that this server does not offer. */
-    enum Unsupported {
-        NONE,
-        COUNTER,
-        SCHEDULE,
-        SCHEDULER
-    }
+    private static final long SECOND = 1_000_000_000L;
+
+    /** Whether the block was read by the rules of {@link LegacyHeaders}. */
+    boolean legacy;
 
     String messageId;
     String expectedStream;
@@ -29,18 +27,26 @@ final class PublishHeaders {
     String expectedSubject;
     String rollup;
     String source;
+
+    /** Negative when the value is no number, so that no sequence matches it. */
     long expectedLastSequence;
+
+    /** Negative when the value is no number, so that no sequence matches it. */
     long expectedLastSubjectSequence;
+
     boolean hasLastSequence;
     boolean hasLastSubjectSequence;
     long ttlNanos;
-    String marker;
-    Unsupported unsupported;
+
+    // Counters and schedules are not offered. Their headers only decide which error the publisher gets.
+    String increment;
+    boolean schedule;
+    String scheduler;
+    String scheduleNext;
 
     /** Whether the message belongs to an atomic batch. */
     boolean batch;
 
-    int requiredLevel;
     int requestInfoStart;
     int requestInfoEnd;
 
@@ -54,97 +60,89 @@ final class PublishHeaders {
         hasLastSequence = false;
         hasLastSubjectSequence = false;
         ttlNanos = 0;
-        marker = null;
-        unsupported = Unsupported.NONE;
+        increment = null;
+        schedule = false;
+        scheduler = null;
+        scheduleNext = null;
         batch = false;
-        requiredLevel = 0;
         requestInfoStart = -1;
         requestInfoEnd = -1;
     }
 
     /** Reads the header block at {@code offset}; length 0 reads as no headers. */
-    void parse(byte[] bytes, int offset, int length) {
+    void parse(byte[] bytes, int offset, int length, boolean byLegacyRules) {
         clear();
+        legacy = byLegacyRules;
+        if (legacy) {
+            LegacyHeaders.parse(bytes, offset, length, this);
+            return;
+        }
         int end = offset + length;
-        int line = lineEnd(bytes, offset, end);
-        while (line < end) {
-            int next = lineEnd(bytes, line, end);
-            if (next - line > 6 && startsWithNats(bytes, line)) {
-                int colon = line;
-                while (colon < next && bytes[colon] != ':') {
-                    colon++;
+        int seen = 0;
+        for (int line = Headers.lineEnd(bytes, offset, end) + 2; line < end; ) {
+            int to = Headers.lineEnd(bytes, line, end);
+            HeaderField field = HeaderField.at(bytes, line, to);
+            if (field != null && (seen & field.bit) == 0) {
+                seen |= field.bit;
+                int from = Headers.valueStart(bytes, line + field.header.length() + 1, to);
+                if (from < to) {
+                    take(field, bytes, from, to);
                 }
-                if (colon < next) {
-                    take(bytes, line, colon, next);
-                }
             }
-            line = next;
+            line = to + 2;
         }
+        findRequestInfo(bytes, offset, end);
     }
 
-    private static int lineEnd(byte[] bytes, int from, int end) {
-        for (int i = from; i < end; i++) {
-            if (bytes[i] == '\n') {
-                return i + 1;
-            }
-        }
-        return end;
+    /** Notes where the first {@code Nats-Request-Info} line lies; -1 when there is none. */
+    void findRequestInfo(byte[] bytes, int offset, int end) {
+        requestInfoStart = Headers.find(bytes, offset, end, HeaderField.REQUEST_INFO.header);
+        requestInfoEnd = requestInfoStart < 0 ? -1 : Math.min(end, Headers.lineEnd(bytes, requestInfoStart, end) + 2);
     }
 
-    private static boolean startsWithNats(byte[] bytes, int at) {
-        return bytes[at] == 'N'
-                && bytes[at + 1] == 'a'
-                && bytes[at + 2] == 't'
-                && bytes[at + 3] == 's'
-                && bytes[at + 4] == '-';
-    }
-
-    private void take(byte[] bytes, int line, int colon, int next) {
-        String name = new String(bytes, line + 5, colon - line - 5, StandardCharsets.ISO_8859_1);
-        String value = new String(bytes, colon + 1, next - colon - 1, StandardCharsets.UTF_8).strip();
-        switch (name) {
-            case "Msg-Id" -> messageId = messageId == null && !value.isEmpty() ? value : messageId;
-            case "Expected-Stream" -> expectedStream = value;
-            case "Expected-Last-Msg-Id" -> expectedLastMessageId = value.isEmpty() ? null : value;
-            case "Expected-Last-Sequence" -> {
-                hasLastSequence = isNumber(value);
-                expectedLastSequence = hasLastSequence ? Long.parseLong(value) : 0;
+    private void take(HeaderField field, byte[] bytes, int from, int to) {
+        switch (field) {
+            case MESSAGE_ID -> messageId = id(bytes, from, to);
+            case EXPECTED_STREAM -> expectedStream = text(bytes, from, to);
+            case EXPECTED_LAST_MESSAGE_ID -> expectedLastMessageId = id(bytes, from, to);
+            case EXPECTED_LAST_SEQUENCE -> {
+                hasLastSequence = true;
+                expectedLastSequence = Headers.number(bytes, from, to);
             }
-            case "Expected-Last-Subject-Sequence" -> {
-                hasLastSubjectSequence = isNumber(value);
-                expectedLastSubjectSequence = hasLastSubjectSequence ? Long.parseLong(value) : 0;
+            case EXPECTED_LAST_SUBJECT_SEQUENCE -> {
+                hasLastSubjectSequence = true;
+                expectedLastSubjectSequence = Headers.number(bytes, from, to);
             }
-            case "Expected-Last-Subject-Sequence-Subject" ->
-                expectedSubject = value.isEmpty() ? null : Subjects.fromUtf8(value);
-            case "Rollup" -> rollup = value.isEmpty() ? null : value;
-            case "TTL" -> ttlNanos = value.isEmpty() ? 0 : ttl(value);
-            case "Marker-Reason" -> marker = value;
-            case "Stream-Source" -> source = value;
-            case "Incr" -> unsupported = Unsupported.COUNTER;
-            case "Schedule" -> unsupported = Unsupported.SCHEDULE;
-            case "Scheduler", "Schedule-Next" -> unsupported = Unsupported.SCHEDULER;
-            case "Batch-Id" -> batch = true;
-            case "Required-Api-Level" -> requiredLevel = isNumber(value) ? (int) Long.parseLong(value) : -1;
-            case "Request-Info" -> {
-                requestInfoStart = line;
-                requestInfoEnd = next;
-            }
-            default -> {
-                // Not ours: stored as it is.
+            case EXPECTED_SUBJECT -> expectedSubject = wire(bytes, from, to);
+            case ROLLUP -> rollup = text(bytes, from, to);
+            case TTL -> ttlNanos = ttl(text(bytes, from, to));
+            case STREAM_SOURCE -> source = text(bytes, from, to);
+            case INCREMENT -> increment = text(bytes, from, to);
+            case SCHEDULE -> schedule = true;
+            case SCHEDULER -> scheduler = wire(bytes, from, to);
+            case SCHEDULE_NEXT -> scheduleNext = text(bytes, from, to);
+            case BATCH_ID -> batch = true;
+            case REQUEST_INFO -> {
+                // Removed before the message is stored, whatever its value.
             }
         }
     }
 
-    private static boolean isNumber(String value) {
-        if (value.isEmpty() || value.length() > 18) {
-            return false;
-        }
-        for (int i = 0; i < value.length(); i++) {
-            if (value.charAt(i) < '0' || value.charAt(i) > '9') {
-                return false;
-            }
-        }
-        return true;
+    private static String text(byte[] bytes, int from, int to) {
+        return new String(bytes, from, to - from, StandardCharsets.UTF_8);
+    }
+
+    private static String wire(byte[] bytes, int from, int to) {
+        return new String(bytes, from, to - from, StandardCharsets.ISO_8859_1);
+    }
+
+    /**
+     * Ids that are not UTF-8 would all decode to replacement characters and count as duplicates of each other. They are
+     * kept byte by byte behind a line break, which no value contains.
+     */
+    private static String id(byte[] bytes, int from, int to) {
+        String text = text(bytes, from, to);
+        return text.indexOf('\uFFFD') < 0 ? text : "\r\n" + wire(bytes, from, to);
     }
 
     /** A lifetime: a duration, whole seconds or {@code never}; at least a second, fractions of a second cut off. */
@@ -152,13 +150,15 @@ final class PublishHeaders {
         if (value.equalsIgnoreCase("never")) {
             return TTL_NEVER;
         }
-        if (isNumber(value) && value.length() < 11) {
-            long seconds = Long.parseLong(value);
-            return seconds < 0 ? TTL_INVALID : seconds * 1_000_000_000L;
+        byte[] digits = value.getBytes(StandardCharsets.UTF_8);
+        long seconds = Headers.number(digits, 0, digits.length);
+        // A bare 0 is a duration, and too short.
+        if (seconds >= 0 && !value.equals("0")) {
+            return Math.min(seconds, GoTime.LONGEST_WAIT / SECOND) * SECOND;
         }
         try {
             long nanos = GoTime.parseDuration(value);
-            return nanos < 1_000_000_000L ? TTL_INVALID : nanos / 1_000_000_000L * 1_000_000_000L;
+            return nanos < SECOND ? TTL_INVALID : Math.min(nanos, GoTime.LONGEST_WAIT) / SECOND * SECOND;
         } catch (IllegalArgumentException e) {
             return TTL_INVALID;
         }

@@ -3,12 +3,14 @@ package io.penstock.jetstream.state;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.DiscardPolicy;
+import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamState;
 import io.penstock.storage.StreamStore;
 import io.penstock.storage.SubjectState;
+import java.nio.charset.StandardCharsets;
 
 /** Removes messages: at limits, at the end of their time, when nobody waits for them any more. */
 final class RetentionRules {
@@ -144,7 +146,7 @@ final class RetentionRules {
                         next,
                         oldest == Long.MAX_VALUE
                                 ? oldest
-                                : oldest + stream.config().maxAge());
+                                : oldest + Math.min(stream.config().maxAge(), GoTime.LONGEST_WAIT));
             }
         }
         return next;
@@ -163,11 +165,19 @@ final class RetentionRules {
 
     /** Removes what has come to its end by {@code now}. */
     static void expire(StreamMachine stream, long now) {
+        expire(stream, now, false);
+    }
+
+    /**
+     * The same. With {@code legacy}, an expired purge of a key leaves a marker, as it did in the first release: the
+     * sequences in a log of that release count those markers.
+     */
+    static void expire(StreamMachine stream, long now, boolean legacy) {
         int left = PER_TICK;
         for (long sequence = stream.expiry().poll(now);
                 sequence > 0 && left > 0;
                 sequence = stream.expiry().poll(now)) {
-            end(stream, sequence, now);
+            end(stream, sequence, now, legacy);
             left--;
         }
         if (stream.config().maxAge() <= 0) {
@@ -181,27 +191,35 @@ final class RetentionRules {
                 return;
             }
             if (!stream.expiry().isEndless(message.sequence())) {
-                end(stream, message, now);
+                end(stream, message, now, legacy);
                 left--;
             }
             from = message.sequence() + 1;
         }
     }
 
-    private static void end(StreamMachine stream, long sequence, long now) {
+    private static void end(StreamMachine stream, long sequence, long now, boolean legacy) {
         StoredMessage message = stream.store().load(sequence);
         if (message != null) {
-            end(stream, message, now);
+            end(stream, message, now, legacy);
         }
     }
 
-    private static void end(StreamMachine stream, StoredMessage message, long now) {
+    private static void end(StreamMachine stream, StoredMessage message, long now, boolean legacy) {
         stream.remove(message.sequence(), message.subject(), false);
         long markerTtl = stream.config().subjectDeleteMarkerTtl();
         if (markerTtl > 0
                 && stream.store().subject(message.subject()) == null
-                && Headers.value(message.headers(), "Nats-Marker-Reason") == null) {
-            stream.storeMarker(message.subject(), markerTtl, now);
+                && !isMarker(message.headers(), legacy)) {
+            stream.storeMarker(message.subject(), Math.min(markerTtl, GoTime.LONGEST_WAIT), now);
         }
+    }
+
+    private static boolean isMarker(byte[] headers, boolean legacy) {
+        if (legacy) {
+            return new String(headers, StandardCharsets.ISO_8859_1).contains("\nNats-Marker-Reason:");
+        }
+        String reason = Headers.value(headers, "Nats-Marker-Reason");
+        return (reason != null && !reason.isEmpty()) || "PURGE".equals(Headers.value(headers, "KV-Operation"));
     }
 }

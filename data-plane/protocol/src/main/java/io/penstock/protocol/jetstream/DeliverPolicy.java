@@ -33,6 +33,6 @@ public enum DeliverPolicy {
     /** Reads the word used in JSON. */
     @JsonCreator
     public static DeliverPolicy fromWire(String word) {
-        return UnknownWordException.find(values(), DeliverPolicy::wire, word);
+        return "undefined".equals(word) ? ALL : UnknownWordException.find(values(), DeliverPolicy::wire, word);
     }
 }

@@ -1,16 +1,27 @@
 package io.penstock.protocol.jetstream;
 
+import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeParseException;
 import java.time.temporal.ChronoField;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Times and durations as the protocol writes them: RFC 3339 with up to nine digits, and words such as {@code 1m30s}. */
 public final class GoTime {
     /** The time that stands for none. */
     public static final Instant ZERO = Instant.parse("0001-01-01T00:00:00Z");
+
+    /** A century in nanoseconds. A longer wait counts as this one, so that adding it to a clock cannot overflow. */
+    public static final long LONGEST_WAIT = 100L * 365 * 86_400 * 1_000_000_000L;
+
+    private static final Instant FIRST = Instant.parse("0000-01-01T00:00:00Z");
+    private static final Instant LAST = Instant.parse("9999-12-31T23:59:59.999999999Z");
+    private static final Pattern RFC_3339 = Pattern.compile("(\\d{4})-(\\d\\d)-(\\d\\d)T(\\d\\d?):(\\d\\d):(\\d\\d)"
+            + "(?:[.,](\\d{1,9})\\d*)?(?:Z|([+-])([01]\\d|2[0-4]):([0-5]\\d|60))");
 
     private GoTime() {}
 
@@ -66,6 +77,31 @@ public final class GoTime {
      */
     public static Instant parse(String text) {
         return OffsetDateTime.parse(text).toInstant();
+    }
+
+    /**
+     * Reads a client's time with Go's grammar. An offset may move it out of the years 0 to 9999, which RFC 3339 cannot
+     * write in UTC: the result is the nearest time within them.
+     *
+     * @throws DateTimeException when it is no time
+     */
+    static Instant parseRequested(String text) {
+        Matcher m = RFC_3339.matcher(text);
+        if (!m.matches()) {
+            throw new DateTimeException(text);
+        }
+        int nanos = m.group(7) == null ? 0 : Integer.parseInt((m.group(7) + "00000000").substring(0, 9));
+        Instant time = LocalDateTime.of(part(m, 1), part(m, 2), part(m, 3), part(m, 4), part(m, 5), part(m, 6), nanos)
+                .toInstant(ZoneOffset.UTC);
+        if (m.group(8) != null) {
+            long offset = part(m, 9) * 3600L + part(m, 10) * 60L;
+            time = time.minusSeconds(m.group(8).equals("-") ? -offset : offset);
+        }
+        return time.isBefore(FIRST) ? FIRST : time.isAfter(LAST) ? LAST : time;
+    }
+
+    private static int part(Matcher matcher, int group) {
+        return Integer.parseInt(matcher.group(group));
     }
 
     /**

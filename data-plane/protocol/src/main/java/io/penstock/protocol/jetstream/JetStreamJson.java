@@ -8,7 +8,6 @@ import com.fasterxml.jackson.core.io.JsonEOFException;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -17,7 +16,6 @@ import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.cfg.CoercionAction;
 import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
-import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
@@ -27,7 +25,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.time.format.DateTimeParseException;
+import java.util.HexFormat;
 import java.util.List;
 
 /** Reads and writes the JSON of the JetStream API. Thread-safe. */
@@ -58,19 +56,32 @@ public final class JetStreamJson {
     }
 
     /**
-     * Reads a request body.
+     * Reads a request body. A record is read as nats-server reads it, see {@link RequestReader}.
      *
      * @param strict whether a field nobody knows is an error
      */
     public static <T> T read(byte[] json, Class<T> type, boolean strict) throws InvalidJsonException {
-        try {
-            T value = (strict ? STRICT : LENIENT).forType(type).readValue(json);
+        return read(json, type, strict, false);
+    }
+
+    /** Reads exactly one JSON value and ignores unknown fields, as for pulls, direct gets and acknowledgements. */
+    public static <T> T readOne(byte[] json, Class<T> type) throws InvalidJsonException {
+        return read(json, type, false, true);
+    }
+
+    private static <T> T read(byte[] json, Class<T> type, boolean strict, boolean single) throws InvalidJsonException {
+        // From bytes the parser would also take UTF-16 and a byte order mark.
+        String text = new String(json, StandardCharsets.UTF_8);
+        try (JsonParser in = MAPPER.createParser(text)) {
+            T value = type.isRecord()
+                    ? LENIENT.treeToValue(new RequestReader(in, type, strict).read(single), type)
+                    : (strict ? STRICT : LENIENT).forType(type).readValue(in);
             if (value == null) {
                 throw new InvalidJsonException("unexpected EOF");
             }
             return value;
         } catch (IOException e) {
-            throw new InvalidJsonException(describe(e, json, type));
+            throw new InvalidJsonException(describe(e, text));
         }
     }
 
@@ -100,7 +111,7 @@ public final class JetStreamJson {
         return MAPPER.createObjectNode();
     }
 
-    private static String describe(IOException e, byte[] json, Class<?> type) {
+    private static String describe(IOException e, String json) {
         if (e instanceof UnrecognizedPropertyException unknown) {
             return "json: unknown field \"" + unknown.getPropertyName() + "\"";
         }
@@ -108,94 +119,18 @@ public final class JetStreamJson {
             if (cause instanceof UnknownWordException) {
                 return cause.getMessage();
             }
-            if (cause instanceof DateTimeParseException time) {
-                String text = time.getParsedString();
-                return "parsing time \"" + text + "\" as \"2006-01-02T15:04:05Z07:00\": cannot parse \"" + text
-                        + "\" as \"2006\"";
-            }
         }
-        if (e instanceof JsonEOFException) {
+        if (e instanceof JsonEOFException || json.isBlank()) {
             return "unexpected EOF";
         }
         if (e instanceof JsonParseException parse) {
-            int at = (int) Math.max(0, parse.getLocation().getByteOffset());
-            int shown = Math.min(at, json.length - 1);
-            if (json.length > 0 && json[0] != '{') {
-                shown = 0;
-            }
-            return "invalid character '" + (char) (json[shown] & 0xff) + "' looking for beginning of value at offset "
-                    + (shown + 1);
-        }
-        if (e instanceof MismatchedInputException mismatch && mismatch.getTargetType() != null) {
-            if (new String(json, StandardCharsets.UTF_8).isBlank()) {
-                return "unexpected EOF";
-            }
-            if (mismatch.getPath().isEmpty()) {
-                return "json: cannot unmarshal " + kind(mismatch) + " into Go value of type server."
-                        + type.getSimpleName();
-            }
-            return "json: cannot unmarshal " + kind(mismatch) + " into Go struct field " + owner(type) + path(mismatch)
-                    + " of type " + goType(mismatch.getTargetType());
+            int at = Math.clamp(parse.getLocation().getCharOffset(), 0, json.length() - 1);
+            int shown = json.charAt(0) == '{' ? at : 0;
+            char found = json.charAt(shown);
+            String quoted = found < ' ' ? "\\x" + HexFormat.of().toHexDigits((byte) found) : String.valueOf(found);
+            return "invalid character '" + quoted + "' looking for beginning of value at offset " + (shown + 1);
         }
         return e instanceof JsonProcessingException p ? p.getOriginalMessage() : String.valueOf(e.getMessage());
-    }
-
-    /** The name clients know the request by. */
-    private static String owner(Class<?> type) {
-        return switch (type.getSimpleName()) {
-            case "StreamConfig" -> "StreamConfigRequest.StreamConfig.";
-            case "ConsumerCreate" -> "ConsumerConfig.";
-            case "PullRequest" -> "JSApiConsumerGetNextRequest.";
-            case "MessageGetRequest" -> "JSApiMsgGetRequest.";
-            default -> type.getSimpleName() + ".";
-        };
-    }
-
-    private static String path(MismatchedInputException e) {
-        StringBuilder out = new StringBuilder();
-        for (JsonMappingException.Reference part : e.getPath()) {
-            if (part.getFieldName() != null) {
-                out.append(out.isEmpty() ? "" : ".").append(part.getFieldName());
-            }
-        }
-        return out.toString();
-    }
-
-    /** What stood there instead; the library tells it only in its message. */
-    private static String kind(MismatchedInputException e) {
-        String message = String.valueOf(e.getOriginalMessage());
-        if (message.contains("START_OBJECT") || message.contains("Object value")) {
-            return "object";
-        }
-        if (message.contains("START_ARRAY") || message.contains("Array value")) {
-            return "array";
-        }
-        if (message.contains("Boolean value") || message.contains("VALUE_TRUE") || message.contains("VALUE_FALSE")) {
-            return "bool";
-        }
-        if (message.contains("String")
-                && !message.contains("Integer value")
-                && !message.contains("Floating-point value")
-                && !message.contains("VALUE_NUMBER")) {
-            return "string";
-        }
-        return "number";
-    }
-
-    private static String goType(Class<?> type) {
-        if (type == long.class || type == Long.class) {
-            return "int64";
-        }
-        if (type == int.class) {
-            return "int";
-        }
-        if (type == boolean.class) {
-            return "bool";
-        }
-        if (type == String.class) {
-            return "string";
-        }
-        return List.class.isAssignableFrom(type) ? "[]string" : type.getSimpleName();
     }
 
     private static final class InstantWriter extends JsonSerializer<Instant> {

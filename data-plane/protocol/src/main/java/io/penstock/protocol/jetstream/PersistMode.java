@@ -25,6 +25,6 @@ public enum PersistMode {
     /** Reads the word used in JSON. */
     @JsonCreator
     public static PersistMode fromWire(String word) {
-        return UnknownWordException.find(values(), PersistMode::wire, word);
+        return "".equals(word) ? DEFAULT : UnknownWordException.find(values(), PersistMode::wire, word);
     }
 }
