@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.JetStreamOptions;
 import io.penstock.jetstream.runtime.AccountRuntime;
 import io.penstock.jetstream.runtime.ApiCall;
+import io.penstock.jetstream.runtime.AuditEvents;
 import io.penstock.jetstream.runtime.ConsumerRuntime;
 import io.penstock.jetstream.runtime.StreamRuntime;
 import io.penstock.jetstream.state.ByteWriter;
@@ -126,6 +127,7 @@ final class ConsumerChanges {
             Responder.ok(call, CREATED, JetStreamJson.tree(Views.consumer(stream, consumer, true)));
             account.advisories()
                     .consumer("CREATED", stream.machine().config().name(), id, exists ? "update" : "create");
+            AuditEvents.consumer(call, exists ? "update" : "create", stream.name(), config);
         });
         stream.engine().afterPending(arrived);
     }
@@ -165,12 +167,13 @@ final class ConsumerChanges {
     void delete(ApiCall call, String streamName, String name) {
         JsApi.expectEmpty(call);
         StreamRuntime stream = JsApi.stream(call, streamName);
-        ConsumerRequests.consumer(stream, name);
+        ConsumerConfig config = ConsumerRequests.consumer(stream, name).config();
         byte[] body = new ByteWriter(32).text(name).toBytes();
         stream.engine().propose(RecordType.CONSUMER_DELETE, stream.id(), body, result -> {
             if (Boolean.TRUE.equals(result)) {
                 Responder.success(call, "consumer_delete_response");
                 call.account().advisories().consumer("DELETED", streamName, name, "delete");
+                AuditEvents.consumer(call, "delete", streamName, config);
             } else {
                 Responder.error(call, "consumer_delete_response", JsError.CONSUMER_NOT_FOUND.of());
             }
@@ -180,7 +183,7 @@ final class ConsumerChanges {
     void pause(ApiCall call, String streamName, String name) throws InvalidJsonException {
         Requests.Pause request = JsApi.optional(call, Requests.Pause.class, options.strict());
         StreamRuntime stream = JsApi.stream(call, streamName);
-        ConsumerRequests.consumer(stream, name);
+        ConsumerConfig config = ConsumerRequests.consumer(stream, name).config();
         Instant until = request.pauseUntil() == null ? GoTime.ZERO : request.pauseUntil();
         long now = call.account().host().loop().now();
         long nanos = until.equals(GoTime.ZERO) ? 0 : Math.max(0, GoTime.nanos(until));
@@ -197,6 +200,7 @@ final class ConsumerChanges {
             }
             Responder.ok(call, "consumer_pause_response", fields);
             call.account().advisories().paused(streamName, name, paused, GoTime.format(until));
+            AuditEvents.consumer(call, "update", streamName, config);
         });
     }
 
@@ -221,6 +225,7 @@ final class ConsumerChanges {
             }
             ObjectNode fields = JetStreamJson.tree(Views.consumer(stream, now, true));
             Responder.ok(call, "consumer_reset_response", fields.put("reset_seq", sequence));
+            AuditEvents.consumer(call, "update", streamName, now.config());
         });
     }
 

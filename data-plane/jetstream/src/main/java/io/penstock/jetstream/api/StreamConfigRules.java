@@ -130,8 +130,6 @@ public final class StreamConfigRules {
             feature = "message counters";
         } else if (c.allowMsgSchedules()) {
             feature = "message schedules";
-        } else if (c.allowBatched()) {
-            feature = "fast batch publishing";
         }
         if (feature != null) {
             throw invalid(feature + " not supported by this server");
@@ -354,7 +352,8 @@ public final class StreamConfigRules {
     private static Map<String, String> metadata(StreamConfig c) {
         Map<String, String> metadata = withoutOurs(c.metadata());
         boolean ttl = c.allowMsgTtl() || c.subjectDeleteMarkerTtl() > 0;
-        metadata.put(LEVEL, c.allowAtomic() || c.persistMode() == PersistMode.ASYNC ? "2" : ttl ? "1" : "0");
+        boolean second = c.allowAtomic() || c.persistMode() == PersistMode.ASYNC;
+        metadata.put(LEVEL, c.allowBatched() ? "4" : second ? "2" : ttl ? "1" : "0");
         return metadata;
     }
 
