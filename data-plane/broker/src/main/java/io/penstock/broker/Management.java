@@ -1,0 +1,18 @@
+package io.penstock.broker;
+
+/** Names and bounds of the control plane's connections to a tenant's account. */
+public final class Management {
+    /** Role of the account's scoped signing key that signs the control plane's users. */
+    public static final String ROLE = "penstock-management";
+
+    /** Prefix of their inboxes. No other client may publish to one, name one as its reply, or receive what goes there. */
+    public static final String INBOX_PREFIX = "_INBOX._penstock.";
+
+    /** Most management connections of one account on one node. */
+    public static final int MAX_CONNECTIONS = 32;
+
+    /** Most subscriptions of one management connection; this replaces the account's limit. */
+    public static final int MAX_SUBSCRIPTIONS = 1024;
+
+    private Management() {}
+}
