@@ -29,6 +29,7 @@ import java.util.TreeSet;
  * @param accounts accounts it wants a connection of their own for
  * @param permissions what crosses its routes, for monitoring
  * @param lameDuck whether clients should go elsewhere
+ * @param queueRelay whether it understands messages that another node passes on for a queue group
  */
 public record RouteInfo(
         NodeDescription node,
@@ -46,7 +47,8 @@ public record RouteInfo(
         Set<String> accounts,
         CompressionMode compression,
         RoutePermissions permissions,
-        boolean lameDuck) {
+        boolean lameDuck,
+        boolean queueRelay) {
     private static final ObjectMapper JSON = new ObjectMapper();
     /** Level of the protocol between nodes. */
     private static final int LEVEL = 2;
@@ -55,6 +57,44 @@ public record RouteInfo(
         clientUrls = List.copyOf(clientUrls);
         webSocketUrls = List.copyOf(webSocketUrls);
         accounts = Set.copyOf(accounts);
+    }
+
+    /** What a node of this version says. */
+    public RouteInfo(
+            NodeDescription node,
+            String host,
+            int port,
+            String gossip,
+            boolean dynamicCluster,
+            boolean authRequired,
+            boolean tlsRequired,
+            int maxPayload,
+            List<String> clientUrls,
+            List<String> webSocketUrls,
+            int poolSize,
+            int poolIndex,
+            Set<String> accounts,
+            CompressionMode compression,
+            RoutePermissions permissions,
+            boolean lameDuck) {
+        this(
+                node,
+                host,
+                port,
+                gossip,
+                dynamicCluster,
+                authRequired,
+                tlsRequired,
+                maxPayload,
+                clientUrls,
+                webSocketUrls,
+                poolSize,
+                poolIndex,
+                accounts,
+                compression,
+                permissions,
+                lameDuck,
+                true);
     }
 
     /** The same, for one connection. */
@@ -75,7 +115,8 @@ public record RouteInfo(
                 accounts,
                 compression,
                 permissions,
-                lameDuck);
+                lameDuck,
+                queueRelay);
     }
 
     /** The same, told to others. */
@@ -96,7 +137,8 @@ public record RouteInfo(
                 accounts,
                 compression,
                 permissions,
-                lameDuck);
+                lameDuck,
+                queueRelay);
     }
 
     /** The line that says it. */
@@ -121,6 +163,7 @@ public record RouteInfo(
         list(json, "connect_urls", clientUrls);
         list(json, "ws_connect_urls", webSocketUrls);
         flag(json, "ldm", lameDuck);
+        flag(json, "queue_relay", queueRelay);
         json.put("compression", compression.text());
         subjects(json, "import", permissions.imports());
         subjects(json, "export", permissions.exports());
@@ -218,7 +261,8 @@ public record RouteInfo(
                 Set.copyOf(texts(json.path("route_accounts"))),
                 CompressionMode.of(json.path("compression").asText("")),
                 new RoutePermissions(subjects(json.path("import")), subjects(json.path("export"))),
-                json.path("ldm").asBoolean());
+                json.path("ldm").asBoolean(),
+                json.path("queue_relay").asBoolean());
     }
 
     private static List<String> texts(JsonNode array) {
