@@ -2661,7 +2661,7 @@ export interface components {
             republish?: components["schemas"]["Republish"] | null;
             consumer_limits?: components["schemas"]["ConsumerLimits"] | null;
             metadata?: {
-                [key: string]: string;
+                [key: string]: string | null;
             } | null;
             /** @description While true a deletion is refused, here with 409 deletion_protected and for NATS clients with a JetStream error. */
             deletion_protection?: boolean;
@@ -3107,7 +3107,7 @@ export interface components {
             /** Format: date-time */
             pause_until?: string | null;
             metadata?: {
-                [key: string]: string;
+                [key: string]: string | null;
             } | null;
         };
         SequencePair: {
@@ -4354,7 +4354,7 @@ export interface components {
             compression?: boolean | null;
             placement?: components["schemas"]["Placement"] | null;
             metadata?: {
-                [key: string]: string;
+                [key: string]: string | null;
             } | null;
             /** @description While true a deletion is refused, here with 409 deletion_protected and for NATS clients with a JetStream error. */
             deletion_protection?: boolean;
@@ -4473,7 +4473,7 @@ export interface components {
             compression?: boolean | null;
             placement?: components["schemas"]["Placement"] | null;
             metadata?: {
-                [key: string]: string;
+                [key: string]: string | null;
             } | null;
             /** @description While true a deletion is refused, here with 409 deletion_protected and for NATS clients with a JetStream error. */
             deletion_protection?: boolean;
