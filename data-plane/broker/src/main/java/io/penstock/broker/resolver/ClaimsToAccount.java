@@ -1,6 +1,7 @@
 package io.penstock.broker.resolver;
 
 import io.penstock.broker.AccountLimits;
+import io.penstock.broker.Management;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.sharing.ExportConfig;
 import io.penstock.broker.sharing.ExportConfig.ResponseType;
@@ -33,6 +34,7 @@ import java.util.regex.Pattern;
 /** Reads what account claims say into the broker's own terms. Pure. */
 final class ClaimsToAccount {
     private static final Pattern DEFAULT_REPLICAS = Pattern.compile("penstock:default-replicas:([1-5])");
+    private static final Pattern MIN_REPLICAS = Pattern.compile("penstock\\.min_replicas:([1-5])");
 
     private ClaimsToAccount() {}
 
@@ -49,13 +51,17 @@ final class ClaimsToAccount {
         }
         Map<String, JetStreamLimits> tiers = new LinkedHashMap<>();
         limits.tiers().forEach((name, tier) -> tiers.put(name, jetStream(tier, Map.of(), 1)));
-        return jetStream(limits.jetStream(), tiers, defaultReplicas(claims));
+        boolean managed = claims.signingKeys().stream()
+                .anyMatch(key ->
+                        key.isScoped() && Management.ROLE.equals(key.scope().role()));
+        return jetStream(limits.jetStream(), tiers, replicas(claims, DEFAULT_REPLICAS))
+                .withPolicy(replicas(claims, MIN_REPLICAS), managed);
     }
 
     /** Claims have no field for it, and other servers and tools pass a tag on untouched. */
-    private static int defaultReplicas(AccountClaims claims) {
+    private static int replicas(AccountClaims claims, Pattern setting) {
         for (String tag : claims.tags()) {
-            Matcher named = DEFAULT_REPLICAS.matcher(tag);
+            Matcher named = setting.matcher(tag);
             if (named.matches()) {
                 return Integer.parseInt(named.group(1));
             }
