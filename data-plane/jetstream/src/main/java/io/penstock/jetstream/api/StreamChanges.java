@@ -81,7 +81,7 @@ final class StreamChanges {
             StreamConfig wanted = AccountPolicy.update(call, before, request.config());
             StreamConfig config = rules(account, wanted, request.pedantic()).checkUpdate(before, wanted);
             checkOverlap(account, name, config);
-            checkConsumers(stream, config);
+            ConsumerLimitChanges.check(stream.machine(), config);
             checkLimits(account, config, Math.max(0, before.maxBytes()), false);
             ByteWriter body = new ByteWriter(512).block(JetStreamJson.write(config));
             engine.propose(
@@ -129,25 +129,6 @@ final class StreamChanges {
                         throw JsError.STREAM_SUBJECT_OVERLAP.raise();
                     }
                 }
-            }
-        }
-    }
-
-    /** Consumers must fit below limits that are lowered. */
-    private static void checkConsumers(StreamRuntime stream, StreamConfig config) {
-        if (config.consumerLimits() == null) {
-            return;
-        }
-        long threshold = config.consumerLimits().inactiveThreshold();
-        int pending = config.consumerLimits().maxAckPending();
-        for (var consumer : stream.machine().consumers()) {
-            if (threshold > 0 && consumer.config().inactiveThreshold() > threshold) {
-                throw JsError.STREAM_INVALID_CONFIG.raise(
-                        "change to limits violates consumers: [" + consumer.name() + "]");
-            }
-            if (pending > 0 && consumer.config().maxAckPending() > pending) {
-                throw JsError.STREAM_INVALID_CONFIG.raise(
-                        "change to limits violates consumers: [" + consumer.name() + "]");
             }
         }
     }

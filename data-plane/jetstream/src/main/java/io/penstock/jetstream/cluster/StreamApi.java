@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.jetstream.api.AccountPolicy;
 import io.penstock.jetstream.api.ClusterBodies;
+import io.penstock.jetstream.api.ConsumerLimitChanges;
 import io.penstock.jetstream.api.DeletionProtection;
 import io.penstock.jetstream.api.InfoWithoutQuorum;
 import io.penstock.jetstream.api.JsApi;
@@ -393,6 +394,9 @@ final class StreamApi {
             StreamConfig config = rules(account, wanted, asked.pedantic()).checkUpdate(before, wanted);
             overlap(account.name(), config);
             new Usages(machine.state()).check(account, config, before);
+            if (account.machine(name) != null) {
+                ConsumerLimitChanges.check(account.machine(name), config);
+            }
             if (!existing.target().isEmpty() && config.equals(before)) {
                 showUnchanged(call, UPDATE_TYPE, name);
                 return;

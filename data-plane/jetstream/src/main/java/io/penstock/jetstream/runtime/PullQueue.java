@@ -5,9 +5,7 @@ import io.penstock.jetstream.state.Headers;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.InvalidJsonException;
-import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.PullRequest;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Iterator;
 
@@ -16,8 +14,6 @@ import java.util.Iterator;
  * loop.
  */
 final class PullQueue {
-    private static final PullRequest ONE = new PullRequest(0, 1, 0, false, 0, "", 0, 0, "", 0);
-
     private final ConsumerRuntime consumer;
     private final AccountRuntime account;
     private final GroupLoop loop;
@@ -39,7 +35,7 @@ final class PullQueue {
     void request(String reply, byte[] body) {
         PullRequest request;
         try {
-            request = parse(body);
+            request = PullBody.parse(body);
         } catch (InvalidJsonException e) {
             status(reply, "400 Bad Request - " + e.getMessage(), "");
             return;
@@ -64,15 +60,10 @@ final class PullQueue {
             return;
         }
         lastActive = now;
-        long expires = request.expires() > 0 ? now + request.expires() : 0;
+        // A negative duration has run out already.
+        long expires = request.expires() == 0 ? 0 : Math.max(1, now + Math.min(request.expires(), GoTime.LONGEST_WAIT));
         waiting.add(new PullWaiter(
-                reply,
-                Math.max(1, request.batch()),
-                request.maxBytes(),
-                request.noWait(),
-                expires,
-                request.idleHeartbeat(),
-                now));
+                reply, request.batch(), request.maxBytes(), request.noWait(), expires, request.idleHeartbeat(), now));
         schedule();
         consumer.wake();
     }
@@ -82,7 +73,7 @@ final class PullQueue {
         long pending = consumer.available();
         if (pending == 0) {
             // Another may lead and have some: that is told once it is known.
-            if (request.expires() > 0 || !consumer.sure()) {
+            if (request.expires() != 0 || !consumer.sure()) {
                 return true;
             }
             lastActive = now;
@@ -99,25 +90,6 @@ final class PullQueue {
             return false;
         }
         return true;
-    }
-
-    private static PullRequest parse(byte[] body) throws InvalidJsonException {
-        String text = new String(body, StandardCharsets.UTF_8).strip();
-        if (text.isEmpty()) {
-            return ONE;
-        }
-        if (text.charAt(0) == '{') {
-            PullRequest request = JetStreamJson.read(text.getBytes(StandardCharsets.UTF_8), PullRequest.class, false);
-            if (request.idleHeartbeat() > 0 && request.idleHeartbeat() * 2 > request.expires()) {
-                throw new InvalidJsonException("heartbeat value too large");
-            }
-            return request;
-        }
-        try {
-            return new PullRequest(0, Integer.parseInt(text), 0, false, 0, "", 0, 0, "", 0);
-        } catch (NumberFormatException e) {
-            return ONE;
-        }
     }
 
     private String refusal(PullRequest request) {
