@@ -57,6 +57,10 @@ final class StreamChanges {
             }
             checkOverlap(account, name, config);
             checkLimits(account, config, 0, true);
+            if (DryRun.answered(call, "stream_create_response", config)) {
+                engine.host().configured();
+                return;
+            }
             ByteWriter body = new ByteWriter(512).text(account.name()).block(JetStreamJson.write(config));
             engine.propose(
                     RecordType.STREAM_CREATE, 0, body.toBytes(), outcome(call, "stream_create_response", result -> {
@@ -83,6 +87,10 @@ final class StreamChanges {
             checkOverlap(account, name, config);
             ConsumerLimitChanges.check(stream.machine(), config);
             checkLimits(account, config, Math.max(0, before.maxBytes()), false);
+            if (DryRun.answered(call, "stream_update_response", config)) {
+                engine.host().configured();
+                return;
+            }
             ByteWriter body = new ByteWriter(512).block(JetStreamJson.write(config));
             engine.propose(
                     RecordType.STREAM_UPDATE,

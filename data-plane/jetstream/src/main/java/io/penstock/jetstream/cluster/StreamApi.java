@@ -6,6 +6,7 @@ import io.penstock.jetstream.api.AccountPolicy;
 import io.penstock.jetstream.api.ClusterBodies;
 import io.penstock.jetstream.api.ConsumerLimitChanges;
 import io.penstock.jetstream.api.DeletionProtection;
+import io.penstock.jetstream.api.DryRun;
 import io.penstock.jetstream.api.InfoWithoutQuorum;
 import io.penstock.jetstream.api.JsApi;
 import io.penstock.jetstream.api.Responder;
@@ -343,6 +344,9 @@ final class StreamApi {
                     records.add(found.made());
                 }
             }
+            if (endsDryRun(call, "stream_create_response", config)) {
+                return;
+            }
             records.add(new MetaRecord.StreamSet(
                     account.name(),
                     name,
@@ -403,9 +407,21 @@ final class StreamApi {
             }
             List<MetaRecord> records =
                     changing(existing, config, placing.target(existing, config), request(call, false));
+            if (endsDryRun(call, UPDATE_TYPE, config)) {
+                return;
+            }
             // The leader of the stream answers. When a move has begun or ended meanwhile, it is worked out anew.
             propose(call, records, () -> {}, () -> update(call, name, asked));
         });
+    }
+
+    private boolean endsDryRun(ApiCall call, String type, StreamConfig config) {
+        if (!DryRun.answered(call, type, config)) {
+            return false;
+        }
+        host.soon();
+        done(call.account().name());
+        return true;
     }
 
     /** Ends a change that changes nothing of a stream that is on its way: a new version would begin its copy anew. */
