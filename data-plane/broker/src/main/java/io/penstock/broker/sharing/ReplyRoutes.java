@@ -62,10 +62,22 @@ final class ReplyRoutes implements MessageTarget, AutoCloseable {
     private final String prefix;
     private final LongSupplier nanoTime;
     private final ConcurrentHashMap<String, Route> open = new ConcurrentHashMap<>();
-    private final AtomicInteger count = new AtomicInteger();
+    private final AtomicInteger count;
     private final Subscription subscription;
+    // Null in the routes of a single inbox, which PullReplies makes.
+    private final PullReplies pulls;
 
     ReplyRoutes(Account exporter, LongSupplier nanoTime) {
+        this(exporter, nanoTime, new AtomicInteger());
+    }
+
+    private ReplyRoutes(Account exporter, LongSupplier nanoTime, AtomicInteger count) {
+        this(exporter, nanoTime, count, new PullReplies(exporter, nanoTime, count));
+    }
+
+    ReplyRoutes(Account exporter, LongSupplier nanoTime, AtomicInteger count, PullReplies pulls) {
+        this.count = count;
+        this.pulls = pulls;
         this.prefix = "_R_." + token(PREFIX_LENGTH) + ".";
         this.nanoTime = nanoTime;
         this.subscription = exporter.subscribe(prefix + "*", null, this);
@@ -106,6 +118,27 @@ final class ReplyRoutes implements MessageTarget, AutoCloseable {
         return prefix + token;
     }
 
+    /** As {@link #open}, for a request on {@code subject}: the route of a pull ends with the requester's interest. */
+    String openFor(
+            String subject,
+            Account requester,
+            String reply,
+            ExportSpec export,
+            LatencyTracker latency,
+            Measurement measurement) {
+        // A measured request keeps its route until it is answered or timed out, and is then reported.
+        String watched = measurement == null && PullReplies.isPull(subject)
+                ? pulls.open(
+                        requester,
+                        reply,
+                        routes -> routes.open(requester, reply, export.responseType(), export.threshold()))
+                : null;
+        return watched != null
+                ? watched
+                : open(requester, reply, export.responseType(), export.threshold(), latency, measurement);
+    }
+
+    /** The route of a pull is not found here; it ends with its inbox or its threshold. */
     void cancel(String routed) {
         remove(routed.substring(prefix.length()));
     }
@@ -148,6 +181,13 @@ final class ReplyRoutes implements MessageTarget, AutoCloseable {
                 route.latency.failed(route.measurement, Outcome.TIMED_OUT);
             }
         });
+        if (pulls != null) {
+            pulls.expire();
+        }
+    }
+
+    boolean isEmpty() {
+        return open.isEmpty();
     }
 
     int openCount() {
@@ -166,6 +206,9 @@ final class ReplyRoutes implements MessageTarget, AutoCloseable {
     @Override
     public void close() {
         subscription.remove();
-        open.clear();
+        open.keySet().forEach(this::remove);
+        if (pulls != null) {
+            pulls.close();
+        }
     }
 }
