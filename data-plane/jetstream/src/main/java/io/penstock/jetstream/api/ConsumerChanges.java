@@ -111,6 +111,9 @@ final class ConsumerChanges {
         ConsumerAction action = request.action() == null ? ConsumerAction.CREATE_OR_UPDATE : request.action();
         int limit = tiers.mostWith(stream.machine(), config);
         boolean exists = precheck(stream, id, config, action, limit);
+        if (DryRun.answered(call, CREATED, config)) {
+            return;
+        }
         ByteWriter body =
                 new ByteWriter(512).text(id).text(action.wire()).varint(limit).block(JetStreamJson.write(config));
         Runnable arrived = coming.admit(stream, id, config);

@@ -51,7 +51,7 @@ public final class JsApi implements Host.ApiHandler {
 
     @Override
     public void handle(ApiCall call) {
-        String[] tokens = call.subject().split("\\.", -1);
+        String[] tokens = DryRun.subject(call).split("\\.", -1);
         // tokens 0 and 1 are $JS and API
         String type = responseType(tokens);
         try {
