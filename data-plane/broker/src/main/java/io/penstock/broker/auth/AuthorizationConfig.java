@@ -1,5 +1,6 @@
 package io.penstock.broker.auth;
 
+import io.penstock.broker.ConnectionType;
 import java.time.Duration;
 import java.util.List;
 
@@ -15,6 +16,7 @@ import java.util.List;
  * @param defaultPermissions permissions of users in the list that have none of their own, or null
  * @param timeout time a connection has for its CONNECT, or null for the default (2 s; TLS timeout + 1 s with TLS)
  * @param mapTlsCertificates {@code tls.verify_and_map}: the user is the one the client certificate names
+ * @param mapWebSocketCertificates the same for {@code websocket.tls.verify_and_map}
  */
 public record AuthorizationConfig(
         String user,
@@ -24,12 +26,35 @@ public record AuthorizationConfig(
         PermissionsConfig permissions,
         PermissionsConfig defaultPermissions,
         Duration timeout,
-        boolean mapTlsCertificates) {
+        boolean mapTlsCertificates,
+        boolean mapWebSocketCertificates) {
     /** No {@code authorization} block. */
     public static final AuthorizationConfig NONE =
             new AuthorizationConfig(null, null, null, List.of(), null, null, null, false);
 
     public AuthorizationConfig {
         users = List.copyOf(users);
+    }
+
+    /** Without users named by the certificates of WebSocket clients. */
+    public AuthorizationConfig(
+            String user,
+            String password,
+            String token,
+            List<UserConfig> users,
+            PermissionsConfig permissions,
+            PermissionsConfig defaultPermissions,
+            Duration timeout,
+            boolean mapTlsCertificates) {
+        this(user, password, token, users, permissions, defaultPermissions, timeout, mapTlsCertificates, false);
+    }
+
+    /** Whether the certificate names the user on the listener of this type of connection. */
+    public boolean mapsCertificates(ConnectionType type) {
+        return switch (type) {
+            case STANDARD, LEAFNODE -> mapTlsCertificates;
+            case WEBSOCKET -> mapWebSocketCertificates;
+            default -> false;
+        };
     }
 }
