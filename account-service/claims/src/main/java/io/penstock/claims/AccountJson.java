@@ -25,9 +25,9 @@ final class AccountJson {
                 .exports(exports)
                 .limits(AccountLimits.read(body.object("limits")))
                 .signingKeys(readSigningKeys(body))
-                .revocations(body.object("revocations").numbers())
+                .revocations(body.map("revocations").numbers())
                 .defaultPermissions(Permissions.read(body.object("default_permissions")))
-                .mappings(readMappings(body.object("mappings")))
+                .mappings(readMappings(body.map("mappings")))
                 .authorization(ExternalAuthorization.read(body.object("authorization")))
                 .trace(body.has("trace") ? MessageTrace.read(body.object("trace")) : null)
                 .clusterTraffic(body.string("cluster_traffic"))
@@ -37,16 +37,19 @@ final class AccountJson {
     }
 
     private static List<SigningKey> readSigningKeys(JsonObject body) throws InvalidTokenException {
-        List<SigningKey> keys = new ArrayList<>();
-        for (Object entry : body.list("signing_keys")) {
-            if (entry instanceof String key) {
-                keys.add(new SigningKey(key, null));
-            } else {
-                String at = "nats.signing_keys[" + keys.size() + "]";
-                keys.add(SigningKey.read(new JsonObject(at, JsonObject.asObject(at, entry))));
+        // Of a key that is listed twice the last entry counts.
+        Map<String, SigningKey> keys = new LinkedHashMap<>();
+        List<?> entries = body.list("signing_keys");
+        for (int i = 0; i < entries.size(); i++) {
+            if (entries.get(i) instanceof String key) {
+                keys.put(key, new SigningKey(key, null));
+            } else if (entries.get(i) instanceof Map<?, ?> entry) {
+                String at = "nats.signing_keys[" + i + "]";
+                SigningKey key = SigningKey.read(new JsonObject(at, JsonObject.asObject(at, entry)));
+                keys.put(key.key(), key);
             }
         }
-        return keys;
+        return List.copyOf(keys.values());
     }
 
     private static Map<String, List<WeightedMapping>> readMappings(JsonObject json) throws InvalidTokenException {

@@ -17,7 +17,7 @@ import java.util.Map;
  * @param connections most client connections
  * @param leafNodes most leaf node connections
  * @param jetStream limits over all tiers
- * @param tiers limits by tier `R1`, `R3` …; excludes the limits over all tiers
+ * @param tiers limits by tier `R1`, `R3` …; a token that has both is read without the limits over all tiers
  */
 public record AccountLimits(
         long subscriptions,
@@ -63,10 +63,11 @@ public record AccountLimits(
 
     static AccountLimits read(JsonObject json) throws InvalidTokenException {
         Map<String, JetStreamClaimLimits> tiers = new LinkedHashMap<>();
-        JsonObject tiered = json.object("tiered_limits");
+        JsonObject tiered = json.map("tiered_limits");
         for (String tier : tiered.names()) {
             tiers.put(tier, JetStreamClaimLimits.read(tiered.object(tier)));
         }
+        JetStreamClaimLimits flat = JetStreamClaimLimits.read(json);
         return new AccountLimits(
                 json.number("subs"),
                 json.number("data"),
@@ -77,7 +78,7 @@ public record AccountLimits(
                 json.bool("disallow_bearer"),
                 json.number("conn"),
                 json.number("leaf"),
-                JetStreamClaimLimits.read(json),
+                tiers.isEmpty() ? flat : JetStreamClaimLimits.DISABLED,
                 tiers);
     }
 

@@ -6,10 +6,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** What an account's claims must satisfy. */
 final class AccountRules {
-    private static final int MAX_INFO_LENGTH = 8 * 1024;
+    private static final int MAX_INFO_LENGTH = InfoRules.MAX_BYTES;
+    private static final Pattern PLACEHOLDER = Pattern.compile("\\{\\{[^{}]*}}");
 
     private AccountRules() {}
 
@@ -34,6 +38,7 @@ final class AccountRules {
         if (claims.description().length() > MAX_INFO_LENGTH || claims.infoUrl().length() > MAX_INFO_LENGTH) {
             results.error("description and info_url may have " + MAX_INFO_LENGTH + " characters");
         }
+        InfoRules.validate("the account", claims.description(), claims.infoUrl(), results);
         return results;
     }
 
@@ -45,10 +50,15 @@ final class AccountRules {
         if (limits.exports() >= 0 && claims.exports().size() > limits.exports()) {
             results.error("the account contains more exports than allowed by the operator");
         }
+        if (limits.imports() < ClaimLimit.UNLIMITED || limits.exports() < ClaimLimit.UNLIMITED) {
+            results.unportable("the limits of imports and exports must be -1 or a number from 0");
+        }
         if (!limits.wildcardExports()) {
+            // nats-io/jwt looks at wildcards only when the number of exports is limited.
+            Consumer<String> finding = limits.exports() == ClaimLimit.UNLIMITED ? results::mistake : results::error;
             claims.exports().stream()
                     .filter(export -> SubjectRules.hasWildcards(export.subject()))
-                    .forEach(export -> results.error("the account contains wildcard export '" + export.subject()
+                    .forEach(export -> finding.accept("the account contains wildcard export '" + export.subject()
                             + "' that is not allowed by the operator"));
         }
     }
@@ -77,18 +87,43 @@ final class AccountRules {
                 results.error("signing key '" + key.key() + "' is not an account public key");
             }
             if (!seen.add(key.key())) {
-                results.error("signing key '" + key.key() + "' is listed twice");
+                results.mistake("signing key '" + key.key() + "' is listed twice");
             }
             if (key.isScoped()) {
-                key.scope().template().validate(results);
+                validateTemplate(key.scope().template(), results);
             }
         }
+    }
+
+    /** nats-io/jwt does not look into templates: what is wrong there concerns the users of that key alone. */
+    private static void validateTemplate(UserLimits template, ValidationResults results) {
+        Permissions given = template.permissions();
+        Permissions filled = new Permissions(filled(given.publish()), filled(given.subscribe()), given.responses());
+        ValidationResults found = new ValidationResults();
+        template.withPermissions(filled).validate(found);
+        found.issues().stream()
+                .filter(ValidationResults.Issue::blocking)
+                .forEach(issue -> results.mistake(issue.description()));
+    }
+
+    private static Permissions.Rules filled(Permissions.Rules rules) {
+        return new Permissions.Rules(filled(rules.allow()), filled(rules.deny()));
+    }
+
+    /** Spaces inside `{{ name() }}` do not part a subject from a queue. */
+    private static List<String> filled(List<String> entries) {
+        return entries.stream()
+                .map(entry -> PLACEHOLDER
+                        .matcher(entry)
+                        .replaceAll(
+                                call -> Matcher.quoteReplacement(call.group().replace(" ", ""))))
+                .toList();
     }
 
     private static void validateRevocations(Map<String, Long> revocations, ValidationResults results) {
         for (String key : revocations.keySet()) {
             if (!key.equals("*") && !NKeys.isPublicKey(KeyType.USER, key)) {
-                results.error("revocation '" + key + "' is not a user public key");
+                results.mistake("revocation '" + key + "' is not a user public key");
             }
         }
     }

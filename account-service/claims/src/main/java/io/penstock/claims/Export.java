@@ -51,8 +51,8 @@ public record Export(
             JsonObject field = json.object("service_latency");
             int sampling = 0;
             if (!field.isString("sampling")) {
-                sampling = (int) field.number("sampling");
-            } else if (!field.string("sampling").equals("headers")) {
+                sampling = field.integer("sampling");
+            } else if (!field.string("sampling").equalsIgnoreCase("headers")) {
                 throw field.wrong("sampling", "a percentage or \"headers\"");
             }
             latency = new Latency(sampling, field.string("results"));
@@ -62,11 +62,11 @@ public record Export(
                 json.string("subject"),
                 ShareKind.of(json.string("type")),
                 json.bool("token_req"),
-                json.object("revocations").numbers(),
+                json.map("revocations").numbers(),
                 json.string("response_type"),
                 json.number("response_threshold"),
                 latency,
-                (int) json.number("account_token_position"),
+                json.integer("account_token_position"),
                 json.bool("advertise"),
                 json.bool("allow_trace"),
                 json.string("description"),

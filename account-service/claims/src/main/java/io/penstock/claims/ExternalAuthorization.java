@@ -32,8 +32,11 @@ public record ExternalAuthorization(List<String> authUsers, List<String> allowed
     }
 
     void validate(ValidationResults results) {
-        if (!isEnabled() && (!allowedAccounts.isEmpty() || !xkey.isEmpty())) {
-            results.error("external authorization cannot have accounts or an xkey without auth users");
+        if (!isEnabled() && !allowedAccounts.isEmpty()) {
+            results.error("external authorization cannot have accounts without auth users");
+        }
+        if (!isEnabled() && !xkey.isEmpty()) {
+            results.mistake("external authorization has an xkey without auth users");
         }
         for (String user : authUsers) {
             if (!NKeys.isPublicKey(KeyType.USER, user)) {

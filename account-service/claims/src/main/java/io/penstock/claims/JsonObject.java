@@ -10,14 +10,23 @@ import java.util.Set;
 
 /**
  * Reads a JSON object field by field with the path in every complaint, and remembers which fields were read: the
- * rest is what {@link #unknown} keeps for re-encoding.
+ * rest is what {@link #unknown} keeps for re-encoding. As in Go, case does not count in the name of a field, and the last
+ * spelling wins; otherwise a restriction written as {@code Deny} would be taken as absent.
  */
 final class JsonObject {
     private final String path;
     private final Map<String, Object> fields;
     private final Set<String> read = new LinkedHashSet<>();
 
+    /** Whether the names are keys of a map, in which case counts. */
+    private final boolean keyed;
+
     JsonObject(String path, Map<String, Object> fields) {
+        this(path, fields, false);
+    }
+
+    private JsonObject(String path, Map<String, Object> fields, boolean keyed) {
+        this.keyed = keyed;
         this.path = path;
         this.fields = fields;
     }
@@ -43,8 +52,20 @@ final class JsonObject {
     }
 
     long number(String name) throws InvalidTokenException {
+        return number(name, 0);
+    }
+
+    long number(String name, long absent) throws InvalidTokenException {
         Object value = take(name);
-        return value == null ? 0 : toLong(name, value);
+        return value == null ? absent : toLong(name, value);
+    }
+
+    int integer(String name) throws InvalidTokenException {
+        long number = number(name);
+        if (number != (int) number) {
+            throw wrong(name, "a whole number of at most 32 bits");
+        }
+        return (int) number;
     }
 
     boolean bool(String name) throws InvalidTokenException {
@@ -71,10 +92,9 @@ final class JsonObject {
 
     /** A list of strings that older tokens spell as one string with commas. */
     List<String> stringsOrCommas(String name) throws InvalidTokenException {
-        if (!(fields.get(name) instanceof String text)) {
+        if (!(take(name) instanceof String text)) {
             return strings(name);
         }
-        read.add(name);
         List<String> parts = new ArrayList<>();
         for (String part : text.split(",", -1)) {
             if (!part.isBlank()) {
@@ -111,12 +131,29 @@ final class JsonObject {
         return new JsonObject(at, value == null ? Map.of() : asObject(at, value));
     }
 
+    /** A copy that also has these fields of another object, where that one has them. */
+    JsonObject withFieldsOf(JsonObject other, String... names) {
+        Map<String, Object> merged = new LinkedHashMap<>(fields);
+        for (String name : names) {
+            if (other.has(name)) {
+                merged.put(name, other.take(name));
+            }
+        }
+        return new JsonObject(path, merged);
+    }
+
+    /** The object of this name as a map, whose keys are data. */
+    JsonObject map(String name) throws InvalidTokenException {
+        JsonObject object = object(name);
+        return new JsonObject(object.path, object.fields, true);
+    }
+
     boolean has(String name) {
-        return fields.get(name) != null;
+        return take(name) != null;
     }
 
     boolean isString(String name) {
-        return fields.get(name) instanceof String;
+        return take(name) instanceof String;
     }
 
     Set<String> names() {
@@ -147,8 +184,17 @@ final class JsonObject {
     }
 
     private Object take(String name) {
-        read.add(name);
-        return fields.get(name);
+        if (keyed) {
+            return fields.get(name);
+        }
+        Object value = null;
+        for (Map.Entry<String, Object> field : fields.entrySet()) {
+            if (field.getKey().equalsIgnoreCase(name)) {
+                read.add(field.getKey());
+                value = field.getValue() == null ? value : field.getValue();
+            }
+        }
+        return value;
     }
 
     private long toLong(String name, Object value) throws InvalidTokenException {

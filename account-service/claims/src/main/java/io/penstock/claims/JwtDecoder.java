@@ -88,7 +88,10 @@ public final class JwtDecoder {
     private static Claims read(JsonObject payload, boolean old) throws InvalidTokenException {
         Registered registered = Registered.read(payload);
         JsonObject body = payload.object("nats");
-        int version = (int) body.number("version");
+        if (old) {
+            body = body.withFieldsOf(payload, "tags", "issuer_account");
+        }
+        int version = body.integer("version");
         String type = body.string("type");
         if (old) {
             // The old form has the type beside the body and no version.

@@ -10,7 +10,7 @@ import java.util.Map;
  */
 public record MessageTrace(String destination, int sampling) {
     static MessageTrace read(JsonObject json) throws InvalidTokenException {
-        return new MessageTrace(json.string("dest"), (int) json.number("sampling"));
+        return new MessageTrace(json.string("dest"), json.integer("sampling"));
     }
 
     Map<String, Object> toJson() {

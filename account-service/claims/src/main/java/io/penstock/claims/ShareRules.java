@@ -1,35 +1,66 @@
 package io.penstock.claims;
 
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /** What imports and exports must satisfy within one account's claims. */
 final class ShareRules {
     private ShareRules() {}
 
     static void validateImports(AccountClaims claims, Instant now, ValidationResults results) {
-        Map<String, String> serviceSubjects = new HashMap<>();
+        Map<String, List<String>> servicesByAccount = new HashMap<>();
         for (Import share : claims.imports()) {
             validateImport(share, claims.subject(), now, results);
-            if (share.kind() == ShareKind.SERVICE) {
-                String local = localServiceSubject(share);
-                String previous = serviceSubjects.put(local, share.account());
-                if (share.account().equals(previous)) {
-                    results.error("duplicate service import subject '" + local
-                            + "', previously used in import for account " + previous);
+            if (share.kind() != ShareKind.SERVICE) {
+                continue;
+            }
+            String subject = comparedSubject(share);
+            List<String> earlier = servicesByAccount.computeIfAbsent(share.account(), _ -> new ArrayList<>());
+            for (String other : earlier) {
+                if (ShareOverlap.ofExports(subject, other)) {
+                    results.unportable("service imports " + pair(subject, other) + " from account " + share.account()
+                            + " overlap");
                 }
+            }
+            earlier.add(subject);
+        }
+        validateDuplicates(claims.imports(), results);
+    }
+
+    /** The subject by which nats-io/jwt compares service imports. */
+    private static String comparedSubject(Import share) {
+        if (!share.to().isEmpty()) {
+            return share.to();
+        }
+        return share.localSubject().isEmpty() ? share.subject() : ShareOverlap.withWildcards(share.localSubject());
+    }
+
+    /** The same local subject twice in a row from one account, which no release has accepted. */
+    private static void validateDuplicates(List<Import> imports, ValidationResults results) {
+        Map<String, Import> byLocalSubject = new HashMap<>();
+        for (Import share : imports) {
+            String local = share.localSubject().isEmpty() ? share.subject() : share.localSubject();
+            Import previous = share.kind() == ShareKind.SERVICE ? byLocalSubject.put(local, share) : null;
+            if (previous == null || !previous.account().equals(share.account())) {
+                continue;
+            }
+            String finding = "duplicate service import subject '" + local + "', previously used in import for account "
+                    + previous.account();
+            if (ShareOverlap.ofExports(comparedSubject(share), comparedSubject(previous))) {
+                results.error(finding);
+            } else {
+                results.mistake(finding);
             }
         }
     }
 
-    /** The subject the importer's clients publish requests to. */
-    private static String localServiceSubject(Import share) {
-        if (!share.localSubject().isEmpty()) {
-            return share.localSubject();
-        }
-        return share.subject();
+    /** In a fixed order, so that a finding reads the same however the claims are sorted. */
+    private static String pair(String one, String other) {
+        return one.compareTo(other) <= 0 ? "'" + one + "' and '" + other + "'" : pair(other, one);
     }
 
     private static void validateImport(Import share, String importer, Instant now, ValidationResults results) {
@@ -37,8 +68,10 @@ final class ShareRules {
         if (share.kind() == ShareKind.UNKNOWN) {
             results.error("invalid type of " + what);
         }
-        if (!NKeys.isPublicKey(KeyType.ACCOUNT, share.account())) {
-            results.error("account to import from of " + what + " is not an account public key");
+        if (share.account().isEmpty()) {
+            results.error("account to import from of " + what + " is not specified");
+        } else if (!NKeys.isPublicKey(KeyType.ACCOUNT, share.account())) {
+            results.mistake("account to import from of " + what + " is not an account public key");
         }
         SubjectRules.validate(share.subject(), results);
         if (!share.localSubject().isEmpty()) {
@@ -60,18 +93,17 @@ final class ShareRules {
         if (!share.to().isEmpty()) {
             results.error("local_subject replaces to; import '" + share.subject() + "' has both");
         }
-        if (local.indexOf(' ') >= 0) {
-            results.error("local_subject '" + local + "' cannot have spaces");
-        }
+        SubjectRules.validate(local, results);
         if (SubjectRules.endsInFullWildcard(share.subject()) != SubjectRules.endsInFullWildcard(local)) {
             results.error("both, subject and local_subject, need to end with > or none: '" + local + "'");
         }
         int references = SubjectRules.tokenWildcards(local);
         int wildcards = SubjectRules.tokenWildcards(share.subject());
         for (String token : local.split("\\.", -1)) {
-            if (token.matches("\\$\\d+")) {
+            OptionalLong reference = SubjectRules.reference(token);
+            if (reference.isPresent()) {
                 references++;
-                if (token.length() > 4 || Integer.parseInt(token.substring(1)) > wildcards) {
+                if (reference.getAsLong() > wildcards) {
                     results.error("reference " + token + " in '" + local + "' reference * in '" + share.subject()
                             + "' that do not exist");
                 }
@@ -88,7 +120,8 @@ final class ShareRules {
             results.error(what + " contains an invalid activation token");
             return;
         }
-        if (!activation.exporter().equals(share.account())) {
+        if (!activation.exporter().equals(share.account())
+                && !activation.issuer().equals(share.account())) {
             results.error("activation token doesn't match account of " + what);
         }
         if (!activation.subject().equals(importer)) {
@@ -126,15 +159,26 @@ final class ShareRules {
             for (int j = i + 1; j < exports.size(); j++) {
                 Export one = exports.get(i);
                 Export other = exports.get(j);
-                boolean services = one.kind() == ShareKind.SERVICE && other.kind() == ShareKind.SERVICE;
-                boolean same = one.kind() == other.kind() && one.subject().equals(other.subject());
-                boolean nested = SubjectRules.isContainedIn(one.subject(), other.subject())
-                        || SubjectRules.isContainedIn(other.subject(), one.subject());
-                if (same || (services && nested)) {
-                    results.error("export subject '" + one.subject() + "' overlaps '" + other.subject() + "'");
+                if (one.kind() == other.kind() && ShareOverlap.ofExports(one.subject(), other.subject())) {
+                    overlap(one, other, results);
                 }
             }
         }
+    }
+
+    /** An earlier release signed nested stream exports, and services such as `*.*` beside `a.>`. */
+    private static void overlap(Export one, Export other, ValidationResults results) {
+        boolean nested = covers(one.subject(), other.subject()) || covers(other.subject(), one.subject());
+        if (one.subject().equals(other.subject()) || (nested && one.kind() == ShareKind.SERVICE)) {
+            results.error("export subject '" + one.subject() + "' overlaps '" + other.subject() + "'");
+        } else {
+            results.unportable(one.kind().text() + " exports " + pair(one.subject(), other.subject()) + " overlap");
+        }
+    }
+
+    private static boolean covers(String outer, String inner) {
+        return SubjectRules.isContainedIn(inner, outer)
+                && (SubjectRules.endsInFullWildcard(outer) || !SubjectRules.endsInFullWildcard(inner));
     }
 
     private static void validateExport(Export export, ValidationResults results) {
@@ -161,11 +205,15 @@ final class ShareRules {
                 results.error("sampling of " + what + " must be a percentage or headers");
             }
             SubjectRules.validate(export.latency().results(), results);
+            if (SubjectRules.hasWildcards(export.latency().results())) {
+                results.unportable("the latency results subject of " + what + " cannot have wildcards");
+            }
         }
         if (export.allowTrace() && !service) {
             results.error("allow_trace is only valid for service exports, not for " + what);
         }
         validateTokenPosition(export, what, results);
+        InfoRules.validate(what, export.description(), export.infoUrl(), results);
     }
 
     private static void validateTokenPosition(Export export, String what, ValidationResults results) {

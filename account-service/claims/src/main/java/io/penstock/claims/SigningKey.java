@@ -20,6 +20,8 @@ public record SigningKey(String key, Scope scope) {
     public record Scope(String role, UserLimits template, String description) {}
 
     private static final String USER_SCOPE = "user_scope";
+    /** nats-io/jwt reads a template through floating point, where the largest whole numbers overflow. */
+    private static final long LARGEST_LIMIT = 1L << 62;
 
     public boolean isScoped() {
         return scope != null;
@@ -29,8 +31,10 @@ public record SigningKey(String key, Scope scope) {
         if (!json.string("kind").equals(USER_SCOPE)) {
             throw json.wrong("kind", "\"" + USER_SCOPE + "\"");
         }
-        Scope scope =
-                new Scope(json.string("role"), UserLimits.read(json.object("template")), json.string("description"));
+        Scope scope = new Scope(
+                json.string("role"),
+                UserLimits.read(json.object("template"), ClaimLimit.UNLIMITED),
+                json.string("description"));
         return new SigningKey(json.string("key"), scope);
     }
 
@@ -40,6 +44,10 @@ public record SigningKey(String key, Scope scope) {
         }
         JsonFields template = new JsonFields();
         scope.template().write(template);
+        // A limit that a template leaves out is unlimited, so 0 must be written.
+        template.always("subs", Math.min(scope.template().subscriptions(), LARGEST_LIMIT))
+                .always("data", Math.min(scope.template().data(), LARGEST_LIMIT))
+                .always("payload", Math.min(scope.template().payload(), LARGEST_LIMIT));
         return Map.of(
                 "kind", USER_SCOPE,
                 "key", key,

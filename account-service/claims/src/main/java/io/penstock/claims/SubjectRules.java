@@ -1,5 +1,7 @@
 package io.penstock.claims;
 
+import java.util.OptionalLong;
+
 /** What claims need to know about subjects. */
 final class SubjectRules {
     private SubjectRules() {}
@@ -15,12 +17,7 @@ final class SubjectRules {
     }
 
     static boolean hasWildcards(String subject) {
-        for (String token : subject.split("\\.", -1)) {
-            if (token.equals("*") || token.equals(">")) {
-                return true;
-            }
-        }
-        return false;
+        return tokenWildcards(subject) > 0 || endsInFullWildcard(subject);
     }
 
     static boolean endsInFullWildcard(String subject) {
@@ -37,22 +34,26 @@ final class SubjectRules {
         return count;
     }
 
-    /** Whether every subject the first matches is matched by the second. */
+    /** Containment as nats-io/jwt has it, where a `*` covers any token, even `>`. */
     static boolean isContainedIn(String subject, String outer) {
         String[] inner = subject.split("\\.", -1);
         String[] wide = outer.split("\\.", -1);
-        for (int i = 0; i < wide.length; i++) {
-            if (wide[i].equals(">")) {
-                return inner.length > i;
-            }
-            if (i >= inner.length || inner[i].equals(">")) {
-                return false;
-            }
-            boolean covered = wide[i].equals("*") || wide[i].equals(inner[i]);
-            if (!covered) {
+        boolean open = endsInFullWildcard(outer);
+        if (open ? inner.length < wide.length : inner.length != wide.length) {
+            return false;
+        }
+        for (int i = 0; i < wide.length - (open ? 1 : 0); i++) {
+            if (!wide[i].equals("*") && !wide[i].equals(inner[i])) {
                 return false;
             }
         }
-        return inner.length == wide.length;
+        return true;
+    }
+
+    /** The number of a token such as `$1`, which refers to a wildcard; empty for other tokens. */
+    static OptionalLong reference(String token) {
+        return token.matches("\\$[+-]?\\d{1,18}")
+                ? OptionalLong.of(Long.parseLong(token.substring(1)))
+                : OptionalLong.empty();
     }
 }

@@ -52,20 +52,7 @@ public record UserClaims(
     }
 
     static UserClaims read(Registered registered, int version, JsonObject body) throws InvalidTokenException {
-        UserLimits limits = UserLimits.read(body);
-        if (version == 1) {
-            limits = new UserLimits(
-                    limits.permissions(),
-                    limits.sources(),
-                    limits.times(),
-                    limits.timesLocation(),
-                    -1,
-                    -1,
-                    limits.payload() == 0 ? -1 : limits.payload(),
-                    limits.bearerToken(),
-                    false,
-                    limits.connectionTypes());
-        }
+        UserLimits limits = UserLimits.read(body, version == 1 ? ClaimLimit.UNLIMITED : 0);
         return new UserClaims(
                 registered, version, body.strings("tags"), limits, body.string("issuer_account"), body.unknown());
     }

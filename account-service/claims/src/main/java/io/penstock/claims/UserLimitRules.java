@@ -13,6 +13,8 @@ final class UserLimitRules {
         for (String source : limits.sources()) {
             if (!isCidr(source)) {
                 results.error("invalid cidr '" + source + "' in user src limits");
+            } else if (source.matches("(.*[.:])?0\\d+\\..*|.*\\.0\\d+/.*")) {
+                results.unportable("cidr '" + source + "' has a number with a leading zero");
             }
         }
         for (UserLimits.TimeRange range : limits.times()) {
@@ -21,7 +23,10 @@ final class UserLimitRules {
         }
         if (!limits.timesLocation().isEmpty()) {
             try {
-                ZoneId _ = ZoneId.of(limits.timesLocation());
+                ZoneId _ = ClaimTimes.zone(limits.timesLocation());
+                if (!ClaimTimes.isGoZone(limits.timesLocation())) {
+                    results.unportable("time zone '" + limits.timesLocation() + "' is not an iana name");
+                }
             } catch (DateTimeException e) {
                 results.error("could not parse iana time zone '" + limits.timesLocation() + "'");
             }
@@ -34,7 +39,10 @@ final class UserLimitRules {
             return;
         }
         try {
-            LocalTime _ = LocalTime.parse(time);
+            LocalTime _ = ClaimTimes.timeOfDay(time);
+            if (!ClaimTimes.isGoTime(time)) {
+                results.unportable(which + " in time range has no seconds: '" + time + "'");
+            }
         } catch (DateTimeException e) {
             results.error(which + " in time range is invalid: '" + time + "'");
         }

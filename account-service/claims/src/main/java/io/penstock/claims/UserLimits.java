@@ -71,7 +71,8 @@ public record UserLimits(
         return equals(SCOPED);
     }
 
-    static UserLimits read(JsonObject json) throws InvalidTokenException {
+    /** @param absent what a limit is that the object leaves out */
+    static UserLimits read(JsonObject json, long absent) throws InvalidTokenException {
         List<TimeRange> times = new ArrayList<>();
         for (JsonObject range : json.objects("times")) {
             times.add(new TimeRange(range.string("start"), range.string("end")));
@@ -81,9 +82,9 @@ public record UserLimits(
                 json.stringsOrCommas("src"),
                 times,
                 json.string("times_location"),
-                json.number("subs"),
-                json.number("data"),
-                json.number("payload"),
+                json.number("subs", absent),
+                json.number("data", absent),
+                json.number("payload", absent),
                 json.bool("bearer_token"),
                 json.bool("proxy_required"),
                 json.strings("allowed_connection_types"));

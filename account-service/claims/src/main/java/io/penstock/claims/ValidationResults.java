@@ -16,6 +16,8 @@ public final class ValidationResults {
     public record Issue(String description, boolean blocking, boolean timeCheck) {}
 
     private final List<Issue> issues = new ArrayList<>();
+    private final List<String> mistakes = new ArrayList<>();
+    private final List<String> unportable = new ArrayList<>();
 
     void error(String description) {
         issues.add(new Issue(description, true, false));
@@ -23,6 +25,29 @@ public final class ValidationResults {
 
     void warning(String description) {
         issues.add(new Issue(description, false, false));
+    }
+
+    void mistake(String description) {
+        warning(description);
+        mistakes.add(description);
+    }
+
+    void unportable(String description) {
+        warning(description);
+        unportable.add(description);
+    }
+
+    /** Findings that nats-io/jwt lets pass. A server accepts such a token, but an issuer should not sign it. */
+    public List<String> mistakes() {
+        return List.copyOf(mistakes);
+    }
+
+    /**
+     * Findings for which nats-io/jwt refuses the token. They do not block here, because an earlier release signed or
+     * accepted such tokens; an issuer must add no new ones.
+     */
+    public List<String> unportable() {
+        return List.copyOf(unportable);
     }
 
     void time(String description) {

@@ -16,7 +16,7 @@ public record WeightedMapping(String subject, int weight, String cluster) {
     }
 
     static WeightedMapping read(JsonObject json) throws InvalidTokenException {
-        return new WeightedMapping(json.string("subject"), (int) json.number("weight"), json.string("cluster"));
+        return new WeightedMapping(json.string("subject"), json.integer("weight"), json.string("cluster"));
     }
 
     Map<String, Object> toJson() {

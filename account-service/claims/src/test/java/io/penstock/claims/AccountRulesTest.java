@@ -124,6 +124,53 @@ class AccountRulesTest {
         }
     }
 
+    @Test
+    void namesWhatTheReferenceLibraryRefusesWithoutBlockingIt() {
+        ValidationResults results = account()
+                .exports(List.of(Export.of("a", "o.>", ShareKind.STREAM), Export.of("b", "o.eu.>", ShareKind.STREAM)))
+                .imports(List.of(
+                        Import.of("a", "s.*", exporter.publicKey(), ShareKind.SERVICE),
+                        Import.of("b", "s.x", exporter.publicKey(), ShareKind.SERVICE)))
+                .build()
+                .validate(NOW);
+
+        assertThat(results.isBlocking(true)).isFalse();
+        assertThat(results.unportable())
+                .containsExactly(
+                        "service imports 's.*' and 's.x' from account " + exporter.publicKey() + " overlap",
+                        "stream exports 'o.>' and 'o.eu.>' overlap");
+    }
+
+    @Test
+    void aBrokenTemplateIsAMistakeThatDoesNotBlockTheAccount() {
+        Permissions.Rules rules = new Permissions.Rules(List.of("a.{{ name() }}", "a..b"), List.of());
+        UserLimits template =
+                UserLimits.UNLIMITED.withPermissions(new Permissions(rules, Permissions.Rules.NONE, null));
+
+        ValidationResults results = withTemplate(template).validate(NOW);
+
+        assertThat(results.isBlocking(true)).isFalse();
+        assertThat(results.mistakes()).containsExactly("subject 'a..b' cannot have empty tokens");
+    }
+
+    @Test
+    void aTemplateLimitOfZeroSurvivesSigning() throws InvalidTokenException {
+        String jwt = JwtEncoder.encode(withTemplate(UserLimits.SCOPED), NKeyPair.generate(KeyType.OPERATOR, random), 5);
+
+        assertThat(JwtDecoder.decodeAccount(jwt)
+                        .signingKeys()
+                        .getFirst()
+                        .scope()
+                        .template())
+                .isEqualTo(UserLimits.SCOPED);
+    }
+
+    private AccountClaims withTemplate(UserLimits template) {
+        return account()
+                .signingKeys(List.of(new SigningKey(exporter.publicKey(), new SigningKey.Scope("r", template, ""))))
+                .build();
+    }
+
     private Import privateImport(NKeyPair signer, String to, String allowed) {
         String token = JwtEncoder.encode(
                 new ActivationClaims(
