@@ -37,10 +37,14 @@ public interface Account {
 
     void updateMappings(SubjectMappings mappings);
 
-    /** Connections bound now. */
+    /** Connections bound now, the control plane's included. */
     Collection<Connection> connections();
 
+    /** The tenant's own connections: those that its limit counts. */
     int connectionCount();
+
+    /** Connections of the control plane to this node. */
+    int managementConnectionCount();
 
     /** Connections to other nodes of the cluster, as far as they have told. */
     int remoteConnectionCount();

@@ -15,6 +15,7 @@ import java.util.List;
  * @param expiryError text of the error then: {@code User Authentication Expired} or
  *     {@code Account Authentication Expired}
  * @param management whether it is the control plane; see {@link Management}
+ * @param bearer whether the JWT admits whoever shows it
  */
 public record Identity(
         String user,
@@ -25,7 +26,8 @@ public record Identity(
         List<String> tags,
         Instant expires,
         String expiryError,
-        boolean management) {
+        boolean management,
+        boolean bearer) {
 
     public static final String USER_EXPIRED = "User Authentication Expired";
     public static final String ACCOUNT_EXPIRED = "Account Authentication Expired";
@@ -33,7 +35,7 @@ public record Identity(
     /** Nobody in particular: a server without authentication. */
     public static final Identity ANONYMOUS = new Identity("", null, null, null, null, List.of(), null, USER_EXPIRED);
 
-    /** A user that is not the control plane. */
+    /** A user that is not the control plane and has no bearer token. */
     public Identity(
             String user,
             String nkey,
@@ -43,7 +45,12 @@ public record Identity(
             List<String> tags,
             Instant expires,
             String expiryError) {
-        this(user, nkey, jwt, issuerKey, nameTag, tags, expires, expiryError, false);
+        this(user, nkey, jwt, issuerKey, nameTag, tags, expires, expiryError, false, false);
+    }
+
+    /** The JWT for connection lists and events; null for a bearer token, which is a secret. */
+    public String shownJwt() {
+        return bearer ? null : jwt;
     }
 
     /** A user known by name alone. */

@@ -9,4 +9,9 @@ public interface MessageTarget {
      * @return how many receivers it reached in the end; 0 lets the publisher learn that there was no responder
      */
     int deliver(RoutedMessage message);
+
+    /** Whether it carries messages into another account; it then never gets the control plane's requests. */
+    default boolean leavesAccount() {
+        return false;
+    }
 }

@@ -54,10 +54,6 @@ final class ConfigAuthenticator implements Authenticator {
         if (authorization.token() != null && (authorization.user() != null || !users.isEmpty())) {
             throw new AuthConfigException("Cannot have a token and users in one configuration; keep one of them");
         }
-        if (authorization.user() != null && authorization.password() == null && !authorization.mapTlsCertificates()) {
-            throw new AuthConfigException(
-                    "authorization names the user \"" + authorization.user() + "\" without a password; add password");
-        }
         if (noAuthUser != null && users.named(noAuthUser) == null && users.withNkey(noAuthUser) == null) {
             throw new AuthConfigException("no_auth_user: \"" + noAuthUser + "\" not present as user or nkey in"
                     + " authorization or accounts; name a user that is");
@@ -177,9 +173,7 @@ final class ConfigAuthenticator implements Authenticator {
     private AuthResult bySecret(ConnectRequest request, ConnectionInfo connection) throws RefusedException {
         ConfiguredUsers.Entry entry = request.user() == null ? null : users.named(request.user());
         if (entry != null) {
-            String password = entry.config().password();
-            // A user without a password is known by its certificate alone.
-            if (password == null || !Secrets.matches(password, request.password())) {
+            if (!isPassword(entry.config().password(), request)) {
                 throw new RefusedException("wrong password for user " + request.user());
             }
             return acceptUser(entry, connection);
@@ -191,7 +185,7 @@ final class ConfigAuthenticator implements Authenticator {
             return accept(AuthConfig.GLOBAL_ACCOUNT, Identity.ofUser(REDACTED), singlePermissions);
         }
         if (authorization.user() != null && authorization.user().equals(request.user())) {
-            if (authorization.password() == null || !Secrets.matches(authorization.password(), request.password())) {
+            if (!isPassword(authorization.password(), request)) {
                 throw new RefusedException("wrong password for user " + request.user());
             }
             return accept(AuthConfig.GLOBAL_ACCOUNT, Identity.ofUser(request.user()), singlePermissions);
@@ -201,6 +195,13 @@ final class ConfigAuthenticator implements Authenticator {
         }
         throw new RefusedException(
                 isAnonymous(request) ? "no credentials were given" : "unknown user " + request.user());
+    }
+
+    /** A user without a password signs in by name, unless certificates are mapped: then only its certificate counts. */
+    private boolean isPassword(String configured, ConnectRequest request) {
+        return configured == null
+                ? isAbsent(request.password()) && !authorization.mapTlsCertificates()
+                : Secrets.matches(configured, request.password());
     }
 
     private AuthResult acceptUser(ConfiguredUsers.Entry entry, ConnectionInfo connection) throws RefusedException {

@@ -78,6 +78,9 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
         try {
             AuthResult.Accepted fresh = verifier.admit(
                     tokens.decode(identity.jwt()), identity.jwt(), account, null, connection.info(), now);
+            if (fresh.identity().management() != identity.management()) {
+                throw new RefusedException("the role of the signing key has changed");
+            }
             if (!same(fresh.permissions(), connection.permissions())) {
                 connection.updatePermissions(fresh.permissions());
             }

@@ -66,6 +66,10 @@ final class SourceRanges {
         byte[] network = parse(text.substring(0, slash));
         try {
             int bits = Integer.parseInt(text.substring(slash + 1));
+            if (network != null && network.length == 4 && text.indexOf(':') >= 0) {
+                // The JDK reads ::ffff:a.b.c.d as IPv4; the prefix length still counts all 128 bits.
+                bits -= 96;
+            }
             return network == null || bits < 0 || bits > network.length * 8 ? null : new Range(network, bits);
         } catch (NumberFormatException e) {
             return null;

@@ -1,11 +1,11 @@
 package io.penstock.broker.auth;
 
+import io.penstock.claims.ClaimTimes;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
-import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Optional;
@@ -32,23 +32,18 @@ final class TimeWindows {
             return Optional.of(Duration.ZERO);
         }
         try {
-            ZoneId zone = location == null || location.isEmpty() ? ZoneId.systemDefault() : ZoneId.of(location);
-            ZonedDateTime here = now.atZone(zone);
-            for (Window window : windows) {
-                Optional<Duration> rest = remaining(window, here);
-                if (rest.isPresent()) {
-                    return rest;
-                }
-            }
-            return Optional.empty();
+            ZonedDateTime here = now.atZone(ClaimTimes.zone(location == null ? "" : location));
+            return windows.stream()
+                    .flatMap(window -> remaining(window, here).stream())
+                    .max(Duration::compareTo);
         } catch (DateTimeException e) {
             return Optional.empty();
         }
     }
 
     private static Optional<Duration> remaining(Window window, ZonedDateTime now) {
-        LocalTime start = LocalTime.parse(window.start());
-        LocalTime end = LocalTime.parse(window.end());
+        LocalTime start = ClaimTimes.timeOfDay(window.start());
+        LocalTime end = ClaimTimes.timeOfDay(window.end());
         boolean crossesMidnight = end.isBefore(start);
         LocalDate today = now.toLocalDate();
         for (LocalDate day : crossesMidnight ? List.of(today.minusDays(1), today) : List.of(today)) {

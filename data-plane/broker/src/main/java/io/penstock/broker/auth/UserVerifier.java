@@ -10,6 +10,7 @@ import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.resolver.LoadedAccount;
 import io.penstock.broker.resolver.TrustChain;
 import io.penstock.claims.AccountClaims;
+import io.penstock.claims.ClaimLimit;
 import io.penstock.claims.SigningKey;
 import io.penstock.claims.UserClaims;
 import java.time.Duration;
@@ -19,6 +20,9 @@ import java.util.Optional;
 
 /** Decides what a user JWT is worth in its account, check by check in the fixed order. Pure. */
 final class UserVerifier {
+    /** The end of the year 9999, in unix seconds; timers cannot count to every later time. */
+    private static final long LATEST_EXPIRY = 253_402_300_799L;
+
     private final TrustChain trust;
 
     UserVerifier(TrustChain trust) {
@@ -52,6 +56,17 @@ final class UserVerifier {
         if (account.isExpired(now)) {
             throw new RefusedException("account " + account.key() + " has expired");
         }
+        if (issuer.registered().expiresAt() < 0 || claims.registered().expiresAt() < 0) {
+            throw new RefusedException("user " + claims.subject() + " or its account expired before 1970");
+        }
+        if (issuer.isEarly(now)) {
+            throw new RefusedException("account " + account.key() + " is not valid yet");
+        }
+        if (issuer.authorization().isEnabled()
+                && !issuer.authorization().authUsers().contains(claims.subject())) {
+            throw new RefusedException("account " + account.key() + " demands auth callout for user " + claims.subject()
+                    + ", and this server has no auth callout");
+        }
         if (limits.bearerToken() && issuer.limits().disallowBearer()) {
             throw new RefusedException("account " + account.key() + " does not allow bearer tokens");
         }
@@ -82,14 +97,16 @@ final class UserVerifier {
     private io.penstock.claims.UserLimits effectiveLimits(UserClaims claims, LoadedAccount account)
             throws RefusedException {
         AccountClaims issuer = account.claims();
+        Optional<SigningKey> key = issuer.signingKey(claims.issuer());
         if (claims.issuer().equals(issuer.subject())) {
-            if (!account.isProvisional() && trust.demandsSigningKeys(issuer.issuer())) {
+            if (account.isProvisional() || !trust.demandsSigningKeys(issuer.issuer())) {
+                return claims.limits();
+            }
+            if (key.isEmpty()) {
                 throw new RefusedException("user " + claims.subject() + " is signed by the identity key of account "
                         + account.key() + "; the operator demands a signing key");
             }
-            return claims.limits();
         }
-        Optional<SigningKey> key = issuer.signingKey(claims.issuer());
         if (key.isEmpty()) {
             throw new RefusedException("user " + claims.subject() + " is signed by " + claims.issuer()
                     + ", which is no signing key of account " + account.key());
@@ -135,8 +152,9 @@ final class UserVerifier {
                 claims.tags(),
                 earlier(userEnd, accountEnd),
                 accountFirst ? Identity.ACCOUNT_EXPIRED : Identity.USER_EXPIRED,
-                isManagement(claims, account.claims()));
-        UserLimits bounds = new UserLimits(limits.subscriptions(), limits.payload());
+                isManagement(claims, account.claims()),
+                limits.bearerToken());
+        UserLimits bounds = new UserLimits(ClaimLimit.of(limits.subscriptions()), ClaimLimit.of(limits.payload()));
         return new AuthResult.Accepted(account.account(), identity, permissions, bounds);
     }
 
@@ -148,7 +166,7 @@ final class UserVerifier {
     }
 
     private static Instant instant(long unixSeconds) {
-        return unixSeconds == 0 ? null : Instant.ofEpochSecond(unixSeconds);
+        return unixSeconds == 0 ? null : Instant.ofEpochSecond(Math.min(unixSeconds, LATEST_EXPIRY));
     }
 
     private static Instant earlier(Instant a, Instant b) {

@@ -6,6 +6,7 @@ import io.penstock.broker.ClosedReason;
 import io.penstock.broker.ConnectRequest;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.Identity;
+import io.penstock.broker.Management;
 import io.penstock.broker.Subscription;
 import io.penstock.broker.UserLimits;
 import io.penstock.broker.internal.MessageOrigin;
@@ -86,12 +87,17 @@ final class ClientSession implements ProtocolSink {
     void awaitConnect() {
         if (engine.authenticator().announcesAuthentication(connection.type())) {
             Duration timeout = engine.authTimeout(connection.type());
-            authTimer = connection.lane.loop.schedule(
-                    () -> connection.close(ClosedReason.AUTHENTICATION_TIMEOUT, ErrorText.AUTHENTICATION_TIMEOUT),
-                    timeout.toNanos(),
-                    TimeUnit.NANOSECONDS);
+            authTimer = connection.lane.loop.schedule(this::connectOverdue, timeout.toNanos(), TimeUnit.NANOSECONDS);
         }
         connection.startKeepAlive();
+    }
+
+    /** A busy loop may not have read a CONNECT that came in time, so it polls its sockets once more first. */
+    private void connectOverdue() {
+        authTimer = connection.lane.loop.schedule(
+                () -> connection.close(ClosedReason.AUTHENTICATION_TIMEOUT, ErrorText.AUTHENTICATION_TIMEOUT),
+                1,
+                TimeUnit.MILLISECONDS);
     }
 
     void sendInfo(boolean lameDuck) {
@@ -145,6 +151,10 @@ final class ClientSession implements ProtocolSink {
     private void authenticate(ConnectRequest read) {
         stage = Stage.AUTHENTICATING;
         request = read;
+        // The timeout covers the wait for CONNECT. The time that the check takes is the server's.
+        if (authTimer != null) {
+            authTimer.cancel(false);
+        }
         Thread loop = Thread.currentThread();
         engine.authenticator().authenticate(read, connection.info(), answer -> {
             if (Thread.currentThread() == loop) {
@@ -191,9 +201,6 @@ final class ClientSession implements ProtocolSink {
         }
         account = bound;
         stage = Stage.CONNECTED;
-        if (authTimer != null) {
-            authTimer.cancel(false);
-        }
         connection.echo = request.echo();
         connection.headers = request.headers() && engine.options().headers();
         parser.setHeadersAllowed(connection.headers);
@@ -320,7 +327,10 @@ final class ClientSession implements ProtocolSink {
                 lowest(limits.maxPayload(), bound.limits().maxPayload()),
                 engine.options().maxPayload());
         int serverSubscriptions = engine.options().maxSubscriptions();
-        long most = lowest(limits.maxSubscriptions(), bound.limits().maxSubscriptions());
+        long ofAccount = identity.management()
+                ? Management.MAX_SUBSCRIPTIONS
+                : bound.limits().maxSubscriptions();
+        long most = lowest(limits.maxSubscriptions(), ofAccount);
         subscriptions.setMax(lowest(most, serverSubscriptions == 0 ? -1 : serverSubscriptions));
         parser.setMaxControlLine(engine.options().maxControlLine());
         parser.setMaxPayload((int) payload);
@@ -450,7 +460,7 @@ final class ClientSession implements ProtocolSink {
                 orEmpty(said.language()),
                 orEmpty(said.version()),
                 connection.info().remoteHost(),
-                orEmpty(who.jwt()),
+                orEmpty(who.shownJwt()),
                 orEmpty(who.issuerKey()),
                 orEmpty(who.nameTag()),
                 TimeUnit.MILLISECONDS.toNanos(connection.started().toEpochMilli()),

@@ -31,7 +31,7 @@ final class ConnectionSubscriptions {
 
     /** Adds one; gives the text of the error when it is refused. A sid that is taken is left as it is. */
     String add(LocalAccount account, Permissions permissions, String subject, String queue, String sid) {
-        if (RESERVED_QUEUE.equals(queue) || !permissions.canSubscribe(subject, queue)) {
+        if (isReserved(queue) || !permissions.canSubscribe(subject, queue)) {
             return ErrorText.subscribeDenied(subject, queue);
         }
         int maxTokens = connection.engine.options().maxSubscriptionTokens();
@@ -49,9 +49,14 @@ final class ConnectionSubscriptions {
         }
         Sub sub = Sub.ofConnection(account, subject, queue, sid, connection);
         sub.filter = permissions.denyFilter(subject, queue);
+        sub.management = connection.session.identity().management();
         bySid.put(sid, sub);
         account.add(sub);
         return null;
+    }
+
+    private static boolean isReserved(String queue) {
+        return queue != null && (queue.equals(RESERVED_QUEUE) || queue.charAt(0) == QueueRelay.MARK);
     }
 
     private static int countTokens(String subject) {
@@ -94,7 +99,7 @@ final class ConnectionSubscriptions {
             DenyFilter filter = permissions.denyFilter(sub.pattern, sub.queue);
             if (filter != null || sub.filter != null) {
                 sub.filter = filter;
-                sub.account.tree.invalidate(sub.pattern);
+                sub.account.filterChanged(sub);
             }
         }
         return errors;

@@ -31,6 +31,9 @@ final class Frame implements RoutedMessage {
     /** Whether it came from another node, which told all others itself. */
     boolean routed;
 
+    /** Whether tenants must not see it; set by the router. */
+    boolean hidden;
+
     /** Queue groups it is for when it came from another node: slices of {@link #queueBytes}. */
     private byte[] queueBytes = NONE;
 
@@ -156,6 +159,20 @@ final class Frame implements RoutedMessage {
         return false;
     }
 
+    /** Whether the last queue name of a message from another node is a {@link QueueRelay} mark. */
+    boolean isRelayed() {
+        return queues > 1 && queueBytes[queueOffset[queues - 1]] == QueueRelay.MARK;
+    }
+
+    /** Sends the marks it came with on to a node. */
+    void keepRelayMarks(int node) {
+        for (int i = 0; i < queues; i++) {
+            if (queueBytes[queueOffset[i]] == QueueRelay.MARK) {
+                choose(node, Arrays.copyOfRange(queueBytes, queueOffset[i], queueOffset[i] + queueLength[i]));
+            }
+        }
+    }
+
     /** Notes that a member of a queue group on another node gets it. */
     void choose(int node, byte[] queue) {
         if (chosen == chosenNode.length) {
@@ -236,6 +253,7 @@ final class Frame implements RoutedMessage {
         internalOrigin = from.internalOrigin;
         forwarded = from.forwarded;
         routed = from.routed;
+        hidden = from.hidden;
         broken = from.broken;
         queueBytes = from.queueBytes;
         queues = 0;
@@ -338,6 +356,11 @@ final class Frame implements RoutedMessage {
         MessageOrigin origin = internalOrigin.origin();
         boolean told = routed && headerLength > 0 && OriginHeader.isWanted(subjectBytes, subjectOffset, subjectLength);
         return told ? OriginHeader.read(headers(), origin) : origin;
+    }
+
+    @Override
+    public boolean isHidden() {
+        return hidden;
     }
 
     @Override

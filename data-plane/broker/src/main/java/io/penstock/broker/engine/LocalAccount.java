@@ -6,6 +6,7 @@ import io.penstock.broker.ClosedReason;
 import io.penstock.broker.Connection;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.InterestListener;
+import io.penstock.broker.Management;
 import io.penstock.broker.MessageTarget;
 import io.penstock.broker.SubjectRewrite;
 import io.penstock.broker.Subscription;
@@ -43,6 +44,8 @@ final class LocalAccount implements Account {
     /** Under {@link #lock}: bound connections in order of binding. */
     private final Map<Long, ClientConnection> connections = new LinkedHashMap<>();
 
+    /** Under {@link #lock}: the control plane's connections, which no limit of the account counts or closes. */
+    private final Map<Long, ClientConnection> management = new LinkedHashMap<>();
     /** Shadows by the subscription they stand for. */
     private final Map<Sub, List<Sub>> shadows = new ConcurrentHashMap<>();
 
@@ -104,6 +107,13 @@ final class LocalAccount implements Account {
     /** Binds a connection; false when the limit is reached. */
     boolean admit(ClientConnection connection) {
         synchronized (lock) {
+            if (connection.identity().management()) {
+                if (management.size() >= Management.MAX_CONNECTIONS) {
+                    return false;
+                }
+                management.put(connection.id(), connection);
+                return true;
+            }
             long most = limits.maxConnections();
             if (most >= 0 && connections.size() + remoteConnections >= most) {
                 return false;
@@ -116,6 +126,7 @@ final class LocalAccount implements Account {
 
     void release(ClientConnection connection) {
         synchronized (lock) {
+            management.remove(connection.id());
             if (connections.remove(connection.id()) == null) {
                 return;
             }
@@ -127,7 +138,16 @@ final class LocalAccount implements Account {
     @Override
     public Collection<Connection> connections() {
         synchronized (lock) {
-            return new ArrayList<>(connections.values());
+            List<Connection> all = new ArrayList<>(connections.values());
+            all.addAll(management.values());
+            return all;
+        }
+    }
+
+    @Override
+    public int managementConnectionCount() {
+        synchronized (lock) {
+            return management.size();
         }
     }
 
@@ -215,7 +235,7 @@ final class LocalAccount implements Account {
         } else {
             synchronized (lock) {
                 tree.add(sub.pattern, sub.queue, sub);
-                clientSubscriptions += sub.connection == null ? 0 : 1;
+                clientSubscriptions += sub.connection == null || sub.management ? 0 : 1;
                 for (InterestListener listener : listeners) {
                     listener.subscribed(sub);
                 }
@@ -278,7 +298,7 @@ final class LocalAccount implements Account {
         } else {
             synchronized (lock) {
                 tree.remove(sub.pattern, sub.queue, sub);
-                clientSubscriptions -= sub.connection == null ? 0 : 1;
+                clientSubscriptions -= sub.connection == null || sub.management ? 0 : 1;
                 for (InterestListener listener : listeners) {
                     listener.unsubscribed(sub);
                 }
@@ -322,7 +342,6 @@ final class LocalAccount implements Account {
         requireValid(pattern, null);
         Sub of = (Sub) original;
         Sub shadow = Sub.shadow(this, pattern, of, rewrite);
-        shadow.filter = of.filter;
         shadow.local = of.local;
         of.account.keepShadow(of, shadow);
         add(shadow);
@@ -331,6 +350,14 @@ final class LocalAccount implements Account {
             shadow.remove();
         }
         return shadow;
+    }
+
+    /** Drops cached routes to a subscription whose deny filter has changed, also in the accounts it imports from. */
+    void filterChanged(Sub sub) {
+        tree.invalidate(sub.pattern);
+        for (Sub shadow : shadows.getOrDefault(sub, List.of())) {
+            shadow.account.filterChanged(shadow);
+        }
     }
 
     private void keepShadow(Sub of, Sub shadow) {

@@ -28,6 +28,7 @@ final class Publisher {
     private ConnectRequest request = ConnectRequest.IMPLICIT;
     private PublishGuard guard;
     private boolean guarded;
+    private boolean management;
     private long messages;
     private long bytes;
 
@@ -41,6 +42,7 @@ final class Publisher {
         counters = bound.lane(lane);
         request = said;
         guard = new PublishGuard(permissions);
+        management = connection.identity().management();
         guarded = !permissions.publishesFreely();
     }
 
@@ -64,7 +66,8 @@ final class Publisher {
 
     private void publish(Frame message) {
         SubjectMappings mappings = account.mappings();
-        if (!mappings.isEmpty() && !map(message, mappings)) {
+        // A tenant's mappings must not redirect the control plane's requests.
+        if (!mappings.isEmpty() && !(management && ManagementSubjects.isHidden(message)) && !map(message, mappings)) {
             return;
         }
         if ((guarded && !isAllowed(message)) || isReserved(message)) {
@@ -140,7 +143,9 @@ final class Publisher {
     private boolean isReserved(Frame message) {
         byte first = message.subjectLength == 0 ? 0 : message.subjectBytes[message.subjectOffset];
         return switch (first) {
-            case '_' -> startsWith(message.subjectBytes, message.subjectOffset, message.subjectLength, ROUTED_REPLY);
+            case '_' ->
+                startsWith(message.subjectBytes, message.subjectOffset, message.subjectLength, ROUTED_REPLY)
+                        || isForeignInbox(message.subjectBytes, message.subjectOffset, message.subjectLength);
             case '$' ->
                 !account.isSystem()
                         && startsWith(message.subjectBytes, message.subjectOffset, message.subjectLength, RAFT);
@@ -148,13 +153,18 @@ final class Publisher {
         };
     }
 
-    private static boolean isReservedReply(Frame message) {
+    private boolean isForeignInbox(byte[] subject, int offset, int length) {
+        return !management && ManagementSubjects.isInbox(subject, offset, length);
+    }
+
+    private boolean isReservedReply(Frame message) {
         byte[] reply = message.replyBytes;
         int offset = message.replyOffset;
         int length = message.replyLength;
         return startsWith(reply, offset, length, SERVICE_REPLY)
                 || startsWith(reply, offset, length, ACK)
-                || startsWith(reply, offset, length, ROUTED_REPLY);
+                || startsWith(reply, offset, length, ROUTED_REPLY)
+                || isForeignInbox(reply, offset, length);
     }
 
     private static boolean startsWith(byte[] text, int offset, int length, byte[] prefix) {

@@ -86,7 +86,7 @@ final class Route {
     }
 
     private static boolean takesAsItIs(LocalAccount account, Sub sub) {
-        return sub.account == account && !sub.isRemote() && sub.filter == null && sub.rewrite == null;
+        return sub.account == account && !sub.isRemote() && sub.original.filter == null && sub.rewrite == null;
     }
 
     /** Sorts subscriptions out. Groups of one name are one group, whatever their members' patterns. */
@@ -131,9 +131,13 @@ final class Route {
         }
 
         private boolean isKeptFrom(Sub sub) {
-            DenyFilter filter = sub.filter;
+            DenyFilter filter = sub.original.filter;
             // The account check stands here although the graph is the account's own: it costs nothing per message.
-            return sub.account != account || (filter != null && filter.denies(subject));
+            if (sub.account != account) {
+                return true;
+            }
+            // An importer's permissions speak of subjects as the importer sees them.
+            return filter != null && filter.denies(sub.rewrite == null ? subject : sub.rewrite.rewrite(subject));
         }
 
         private Hop hop(Sub sub) {

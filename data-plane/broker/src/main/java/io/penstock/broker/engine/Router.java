@@ -42,26 +42,32 @@ final class Router {
     }
 
     private static int deliverAll(Lane lane, Frame message, Route route) {
+        message.hidden = ManagementSubjects.isHidden(message);
         int receivers = 0;
-        for (Route.Hop hop : route.plain) {
-            receivers += deliver(lane, message, hop);
+        if (!message.routed || !message.isRelayed()) {
+            for (Route.Hop hop : route.plain) {
+                receivers += deliver(lane, message, hop);
+            }
         }
         if (route.groups.length > 0) {
             message.chosen = 0;
             for (Route.Group group : route.groups) {
-                receivers += deliverToGroup(lane, message, group);
+                receivers += deliverToGroup(lane, message, route, group);
             }
         }
         // What came from another node has met everybody it has to meet: the other nodes were told by that one.
         return route.nodes.length == 0 || message.routed ? receivers : receivers + deliverToNodes(lane, message, route);
     }
 
-    private static int deliverToGroup(Lane lane, Frame message, Route.Group group) {
+    private static int deliverToGroup(Lane lane, Frame message, Route route, Route.Group group) {
         if (message.routed && !message.isFor(group.name)) {
             return 0;
         }
         int reached = group.here.length == 0 ? 0 : deliverToOne(lane, message, group.here);
-        if (reached == 0 && !message.routed && group.elsewhere.length > 0) {
+        if (reached == 0 && group.elsewhere.length > 0) {
+            if (message.routed) {
+                return QueueRelay.passOn(lane, message, route, group);
+            }
             message.choose(place(lane, group), group.name);
         }
         return reached;
@@ -117,6 +123,9 @@ final class Router {
 
     private static int deliver(Lane lane, Frame message, Route.Hop hop) {
         Sub sub = hop.sub();
+        if (message.hidden && !ManagementSubjects.mayReceive(sub)) {
+            return 0;
+        }
         ClientConnection receiver = sub.connection;
         if (receiver == null) {
             return deliverToFunction(lane, message, hop);

@@ -55,6 +55,9 @@ final class Sub implements Subscription {
     /** What a shadow stands for; itself for all others. Counts and ends are the original's. */
     final Sub original;
 
+    /** Whether it is a subscription of the control plane. */
+    boolean management;
+
     /** Messages kept back; null when none. A change must invalidate the graph's caches. */
     volatile DenyFilter filter;
 

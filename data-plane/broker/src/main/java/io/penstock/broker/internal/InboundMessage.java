@@ -23,4 +23,9 @@ public interface InboundMessage {
 
     /** Who published it. */
     MessageOrigin origin();
+
+    /** Whether it is an API request of the control plane or a reply to one, which no stream may store. */
+    default boolean isHidden() {
+        return false;
+    }
 }

@@ -166,9 +166,6 @@ public final class AccountDirectory {
      * @return whether it came into force (false when nobody uses the account here)
      */
     public boolean update(AccountClaims claims, String jwt) throws ClaimsException, IOException {
-        // Compiling first, so that what cannot work is refused before it is kept.
-        ClaimsToAccount.mappings(claims, cluster);
-        ClaimsToAccount.sharing(claims);
         boolean fresh = resolver.store(claims.subject(), jwt);
         LoadedAccount known = loaded.get(claims.subject());
         boolean awaited = sharing.missingExporters().contains(claims.subject());
@@ -244,6 +241,11 @@ public final class AccountDirectory {
         SubjectMappings mappings = ClaimsToAccount.mappings(claims, cluster);
         SharingSpec shares = ClaimsToAccount.sharing(claims);
         boolean first = !loaded.containsKey(key);
+        if (claims.authorization().isEnabled()) {
+            LOG.warn(
+                    "account {} demands auth callout, which this server does not have: only its auth_users are admitted",
+                    key);
+        }
         Account account = registry.getOrCreate(key);
         LoadedAccount now = new LoadedAccount(account, claims, jwt, clock.instant());
         // Before anything can be bound to the account by the new claims, its limits must stand.

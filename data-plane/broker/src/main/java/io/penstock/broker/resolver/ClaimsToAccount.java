@@ -12,9 +12,12 @@ import io.penstock.broker.sharing.ShareKind;
 import io.penstock.broker.sharing.SharingSpec;
 import io.penstock.broker.sharing.SubjectPath;
 import io.penstock.claims.AccountClaims;
+import io.penstock.claims.ClaimLimit;
 import io.penstock.claims.Export;
 import io.penstock.claims.Import;
 import io.penstock.claims.JetStreamClaimLimits;
+import io.penstock.claims.KeyType;
+import io.penstock.claims.NKeys;
 import io.penstock.claims.SigningKey;
 import io.penstock.claims.WeightedMapping;
 import io.penstock.protocol.InvalidTransformException;
@@ -30,9 +33,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads what account claims say into the broker's own terms. Pure. */
 final class ClaimsToAccount {
+    private static final Logger LOG = LoggerFactory.getLogger(ClaimsToAccount.class);
     private static final Pattern DEFAULT_REPLICAS = Pattern.compile("penstock:default-replicas:([1-5])");
     private static final Pattern MIN_REPLICAS = Pattern.compile("penstock\\.min_replicas:([1-5])");
 
@@ -40,7 +46,11 @@ final class ClaimsToAccount {
 
     static AccountLimits limits(AccountClaims claims) {
         io.penstock.claims.AccountLimits limits = claims.limits();
-        return new AccountLimits(limits.connections(), limits.leafNodes(), limits.subscriptions(), limits.payload());
+        return new AccountLimits(
+                ClaimLimit.of(limits.connections()),
+                ClaimLimit.of(limits.leafNodes()),
+                ClaimLimit.of(limits.subscriptions()),
+                ClaimLimit.of(limits.payload()));
     }
 
     /** JetStream limits, or null when the account has no JetStream. */
@@ -89,16 +99,32 @@ final class ClaimsToAccount {
         return limit <= 0 ? -1 : limit;
     }
 
+    /** A mapping that cannot work is left out with a warning; the account loads without it. */
     static SubjectMappings mappings(AccountClaims claims, String cluster) throws ClaimsException {
         List<SubjectMappings.Definition> definitions = new ArrayList<>();
         claims.mappings()
                 .forEach((source, destinations) -> definitions.add(new SubjectMappings.Definition(
                         Subjects.fromUtf8(source),
                         destinations.stream().map(ClaimsToAccount::destination).toList())));
+        definitions.removeIf(definition -> !isUsable(definition, claims, cluster));
         try {
             return SubjectMappings.of(definitions, cluster);
         } catch (InvalidTransformException e) {
             throw new ClaimsException("mappings: " + e.getMessage());
+        }
+    }
+
+    private static boolean isUsable(SubjectMappings.Definition definition, AccountClaims claims, String cluster) {
+        try {
+            var _ = SubjectMappings.of(List.of(definition), cluster);
+            return true;
+        } catch (InvalidTransformException e) {
+            LOG.warn(
+                    "account {}: the mapping of {} is left out: {}",
+                    claims.subject(),
+                    definition.source(),
+                    e.getMessage());
+            return false;
         }
     }
 
@@ -107,12 +133,17 @@ final class ClaimsToAccount {
                 Subjects.fromUtf8(mapping.subject()), mapping.effectiveWeight(), mapping.cluster());
     }
 
-    static SharingSpec sharing(AccountClaims claims) throws ClaimsException {
+    /** An import that cannot work is left out with a warning. */
+    static SharingSpec sharing(AccountClaims claims) {
         List<ExportSpec> exports =
                 claims.exports().stream().map(ClaimsToAccount::export).toList();
         List<ImportSpec> imports = new ArrayList<>();
         for (Import one : claims.imports()) {
-            imports.add(importOf(one));
+            try {
+                imports.add(importOf(one));
+            } catch (ClaimsException e) {
+                LOG.warn("account {} is loaded without {}", claims.subject(), e.getMessage());
+            }
         }
         Set<String> keys = new HashSet<>();
         keys.add(claims.subject());
@@ -146,6 +177,9 @@ final class ClaimsToAccount {
     }
 
     private static ImportSpec importOf(Import one) throws ClaimsException {
+        if (!NKeys.isPublicKey(KeyType.ACCOUNT, one.account())) {
+            throw new ClaimsException("import \"" + one.subject() + "\": it names no account public key");
+        }
         try {
             return new ImportSpec(
                     ShareKind.valueOf(one.kind().name()),

@@ -84,6 +84,11 @@ final class ServiceImport implements MessageTarget, Wiring {
     }
 
     @Override
+    public boolean leavesAccount() {
+        return true;
+    }
+
+    @Override
     public void close() {
         subscription.remove();
     }

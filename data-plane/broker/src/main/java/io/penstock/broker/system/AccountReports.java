@@ -232,6 +232,10 @@ public final class AccountReports {
         node.put("conns", account.connectionCount());
         node.put("leafnodes", 0);
         node.put("total_conns", account.connectionCount());
+        int management = account.managementConnectionCount();
+        if (management > 0) {
+            node.put("management_conns", management);
+        }
         node.put("num_subscriptions", account.subscriptionCount());
         node.set("sent", perLink(traffic.outMessages(), traffic.outBytes()));
         node.set("received", perLink(traffic.inMessages(), traffic.inBytes()));

@@ -25,8 +25,7 @@ final class ClientInfo {
         Json.putPresent(client, "lang", request.language());
         Json.putPresent(client, "ver", request.version());
         if (identity != null) {
-            // A token that came without a signature opens the door by itself, so it is not shown to anybody.
-            Json.putPresent(client, "jwt", request.signature() == null ? null : identity.jwt());
+            Json.putPresent(client, "jwt", identity.shownJwt());
             Json.putPresent(client, "issuer_key", identity.issuerKey());
             putTags(client, identity);
         }

@@ -50,8 +50,12 @@ final class ReplySender {
     }
 
     static void publish(Account account, String subject, byte[] headers, byte[] body) {
+        publish(account, subject, null, headers, body);
+    }
+
+    static void publish(Account account, String subject, String reply, byte[] headers, byte[] body) {
         InternalClient client = account.internalClient(ConnectionKind.SYSTEM);
-        client.publish(subject, null, headers, body);
+        client.publish(subject, reply, headers, body);
         client.flush();
     }
 

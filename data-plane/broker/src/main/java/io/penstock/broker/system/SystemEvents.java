@@ -7,6 +7,7 @@ import io.penstock.broker.Broker;
 import io.penstock.broker.BrokerEvents;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.Connection;
+import io.penstock.broker.Management;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
@@ -70,6 +71,16 @@ final class SystemEvents implements BrokerEvents {
         }
     }
 
+    /** Events about the control plane name a management inbox, which keeps them from accounts that import events. */
+    private void publishAbout(Connection connection, String event, Supplier<ObjectNode> body) {
+        Account system = broker.accounts().system();
+        String subject = accountSubject(connection.account(), event);
+        if (system != null && system.hasInterest(subject)) {
+            String reply = connection.identity().management() ? Management.INBOX_PREFIX + "event" : null;
+            ReplySender.publish(system, subject, reply, NO_HEADERS, Json.bytes(body.get()));
+        }
+    }
+
     private String serverSubject(String event) {
         return "$SYS.SERVER." + broker.identity().id() + "." + event;
     }
@@ -80,7 +91,7 @@ final class SystemEvents implements BrokerEvents {
 
     @Override
     public void connected(Connection connection) {
-        publish(accountSubject(connection.account(), "CONNECT"), () -> {
+        publishAbout(connection, "CONNECT", () -> {
             ObjectNode event = Events.header(CONNECT_TYPE, clock.instant());
             event.set("server", server.next());
             event.set("client", ClientInfo.of(connection));
@@ -90,7 +101,7 @@ final class SystemEvents implements BrokerEvents {
 
     @Override
     public void disconnected(Connection connection, ClosedReason reason) {
-        publish(accountSubject(connection.account(), "DISCONNECT"), () -> disconnect(connection, reason));
+        publishAbout(connection, "DISCONNECT", () -> disconnect(connection, reason));
     }
 
     private ObjectNode disconnect(Connection connection, ClosedReason reason) {

@@ -9,4 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
  * @param account the only account the answer may speak of, or null when the asker is the system account and named none
  * @param options the body; fields are those of the endpoint
  */
-public record SystemRequest(String endpoint, String account, ObjectNode options) {}
+public record SystemRequest(String endpoint, String account, ObjectNode options) {
+    /** Option that leaves out the control plane's connections; always set when a tenant asks. */
+    public static final String WITHOUT_MANAGEMENT = "without_management";
+}

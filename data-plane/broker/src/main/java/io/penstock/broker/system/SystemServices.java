@@ -273,6 +273,7 @@ public final class SystemServices {
         ObjectNode options = options(question);
         if (ServerFilter.accepts(options, broker)) {
             String account = question.account().name();
+            options.put(SystemRequest.WITHOUT_MANAGEMENT, true);
             answer(question, endpoint, account, force(endpoint, account, options));
         }
     }

@@ -66,6 +66,30 @@ class ConfigAccessTest {
     }
 
     @Test
+    void aUserWithoutAPasswordSignsInByName() throws Exception {
+        try (TestingBroker broker =
+                TestingBroker.start(accounts("u", account("A", user("u", null), user("v", null), user("w", "p"))))) {
+            assertAdmitted(broker, "\"user\":\"v\"");
+            assertAdmitted(broker, "\"user\":\"u\",\"pass\":\"\"");
+            assertAdmitted(broker, "");
+            assertRefused(broker, "\"user\":\"u\",\"pass\":\"x\"");
+            assertRefused(broker, "\"user\":\"w\"");
+        }
+        try (TestingBroker broker = TestingBroker.start(single("u", null, null))) {
+            assertAdmitted(broker, "\"user\":\"u\"");
+            assertRefused(broker, "");
+        }
+    }
+
+    @Test
+    void aNameAloneIsNotEnoughWhereCertificatesAreMapped() throws Exception {
+        try (TestingBroker broker = TestingBroker.start(
+                authorization(new AuthorizationConfig("u", null, null, List.of(), null, null, null, true)))) {
+            assertRefused(broker, "\"user\":\"u\"");
+        }
+    }
+
+    @Test
     void singleUserNeedsItsPassword() throws Exception {
         try (TestingBroker broker = TestingBroker.start(single("u", "p", null))) {
             assertAdmitted(broker, "\"user\":\"u\",\"pass\":\"p\"");

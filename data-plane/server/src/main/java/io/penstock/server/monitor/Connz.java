@@ -8,6 +8,7 @@ import io.penstock.broker.ConnectionSnapshot;
 import io.penstock.broker.Identity;
 import io.penstock.broker.SubscriptionSnapshot;
 import io.penstock.broker.auth.AuthConfig;
+import io.penstock.broker.system.SystemRequest;
 import io.penstock.protocol.Subjects;
 import io.penstock.server.config.Durations;
 import io.penstock.server.json.Nodes;
@@ -49,6 +50,9 @@ final class Connz implements Page {
             all.addAll(source.broker().closedConnections());
         }
         all.removeIf(connection -> !filter.accepts(connection));
+        if (query.flag(SystemRequest.WITHOUT_MANAGEMENT, SystemRequest.WITHOUT_MANAGEMENT)) {
+            all.removeIf(connection -> connection.identity().management());
+        }
         all.sort(sort.comparator());
 
         List<ConnectionSnapshot> shown = paging.slice(all);
@@ -171,7 +175,7 @@ final class Connz implements Page {
 
     private static void claims(ObjectNode entry, ConnectionSnapshot connection) {
         Identity identity = connection.identity();
-        Nodes.textIfAny(entry, "jwt", identity.jwt());
+        Nodes.textIfAny(entry, "jwt", identity.shownJwt());
         Nodes.textIfAny(entry, "issuer_key", identity.issuerKey());
         if (!AuthConfig.GLOBAL_ACCOUNT.equals(connection.account())) {
             Nodes.textIfAny(entry, "name_tag", connection.accountPublicName());
