@@ -400,6 +400,11 @@ final class LocalAccount implements Account {
         return tree.hasInterest(bytes, 0, bytes.length);
     }
 
+    /** Whether a service import takes this subject of JetStream's API, on which nothing else subscribes locally. */
+    boolean importsService(String subject) {
+        return Arrays.stream(tree.match(subject).plain()).anyMatch(sub -> sub.local && sub.connection == null);
+    }
+
     /** Whether a subscription names just this subject. */
     boolean hasSubscription(String subject) {
         SubjectTree.Match<Sub> match = tree.match(subject);

@@ -99,6 +99,10 @@ final class Publisher {
                 || !startsWith(message.subjectBytes, message.subjectOffset, message.subjectLength, API)) {
             return false;
         }
+        // An account that imports the account info uses another's JetStream: what it does not import has no responder.
+        if (account.importsService("$JS.API.INFO")) {
+            return false;
+        }
         byte[] refusal = connection.engine.registry().refusal(message.subject());
         if (refusal == null) {
             return false;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.RoutedMessage;
 import io.penstock.broker.ServerIdentity;
 import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.protocol.Subjects;
 import java.time.Instant;
 
 /**
@@ -36,6 +37,10 @@ final class RequestInfo {
         // In an account that is not the requester's own the header came from the import before this one.
         String before = origin.account().equals(importer) ? null : HeaderBlock.first(headers, NAME);
         ObjectNode info = before == null ? describe(message, share, toSystem) : passedOn(before, importer);
+        // The reply subject of a fast batch carries its state, and the import replaces that subject.
+        if (message.reply() != null && message.reply().endsWith(".$FI")) {
+            info.put("reply", Subjects.toUtf8(message.reply()));
+        }
         return HeaderBlock.with(headers, NAME, info.toString());
     }
 

@@ -72,7 +72,7 @@ final class ServiceImport implements MessageTarget, Wiring {
             }
             return message.forward(exporter, mapped, reply, headers);
         }
-        String routed = replies.open(importer, reply, export.responseType(), export.threshold(), latency, measurement);
+        String routed = replies.openFor(mapped, importer, reply, export, latency, measurement);
         int reached = routed == null ? 0 : message.forward(exporter, mapped, routed, headers);
         if (reached == 0 && routed != null) {
             replies.cancel(routed);
