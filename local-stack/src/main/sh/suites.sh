@@ -1,23 +1,28 @@
 # Sourced by ./penstock: the test suites.
 . "$ROOT/local-stack/src/main/sh/tools.sh"
 . "$ROOT/local-stack/src/main/sh/terraform.sh"
+. "$ROOT/local-stack/src/main/sh/lint.sh"
+. "$ROOT/local-stack/src/main/sh/skips.sh"
 
-SUITES="quick wire provider services faults console acceptance e2e chaos shots terraform"
+SUITES="quick lint wire provider services faults console acceptance e2e chaos shots terraform"
 
 suite_help() {
   cat <<'EOF'
 Usage: ./penstock test [SUITE ...]      without a name: all, as CI does; A+B+C runs B, then C, beside A
 
   quick     gates (format, Error Prone, lint) and unit, property and simulation tests of every Java module
+  lint      shellcheck, Prettier and ESLint over shell and TypeScript files
   wire      real clients and tools against a real node; the same rows against nats-server
   provider  gates and tests of the Terraform provider, against a server by the API document
   services  the control plane against the real identity provider, account-service and node
   faults    SIGKILL, power loss, bit flips, full disks
-  console   type check, lint, unit and component tests of the web console
+  console   type check, lint, unit and component tests of the web console, and its journeys in a browser
   acceptance the Terraform provider's kinds, kills and secrets against the real stack, with the newest Terraform
   e2e       the journeys of a new user in a browser, on the whole stack
-  chaos     four short runs, drawn anew each time, of three nodes under load and faults, their invariants checked; left
-            out where there is no root or no network namespace
+  chaos     four short runs, drawn anew each time, of three nodes under load and faults, their invariants checked; needs
+            root and network namespaces
+
+A test that lacks a tool or a right is named and left out; with CI=true it fails the run.
 
 Longer, on request:
   shots     pictures of every page on the whole stack, at two widths, light and dark, into local-stack/e2e/shots
@@ -119,12 +124,12 @@ suite_faults() {
 # Short runs: what they draw differs each time. The long ones are ./penstock chaos cluster.
 suite_chaos() {
   if [ "$(id -u)" != 0 ]; then
-    say "chaos needs root for its networks and disks: left out"
+    left_out "chaos needs root for its networks and disks"
     return 0
   fi
   install_fault_tools
   if ! has_networks; then
-    say "chaos needs network namespaces, which this machine does not give: left out"
+    left_out "chaos needs network namespaces, which this machine does not give"
     return 0
   fi
   short_lived_nodes
@@ -136,7 +141,7 @@ has_networks() {
   unshare -n -m sh -c 'ip link add penstock0 type veth peer name penstock1 && ip link set penstock0 up && nft add table inet penstock' >&2
 }
 
-suite_console() { build_console; (cd "$ROOT/web-console" && npm test); }
+suite_console() { build_console; (cd "$ROOT/web-console" && npm test && npx playwright test --project=journeys); }
 
 suite_services() {
   build_all
@@ -172,6 +177,20 @@ complaint() {
   grep -E -m1 -A45 '^\[ERROR\]|^ +1\) |^ *(--- )?FAIL' <<<"$said" >&2 || tail -n 45 <<<"$said" >&2
 }
 
+# Installs what the suites need before any of them starts: two package managers must not run side by side.
+install_for() {
+  local suite
+  for suite in "$@"; do
+    case $suite in
+      lint) install_shellcheck; install_console_packages ;;
+      quick | services | acceptance | terraform) install_go_tools ;;
+      wire | faults) install_go_tools; if [ "$(id -u)" = 0 ]; then install_fault_tools; fi ;;
+      console | e2e | shots) install_browser; install_console_packages ;;
+      chaos) if [ "$(id -u)" = 0 ]; then install_fault_tools; fi ;;
+    esac
+  done
+}
+
 # $1: a suite, or several as "one+other+third": the others run in turn beside the first, and what they say comes behind. No
 # suite is run inside `if` or `||`: that would switch errexit off within it.
 run_suite() {
@@ -200,15 +219,18 @@ run_suites() {
   FAILED=
   case ${1:-} in -h | --help) suite_help; return 0 ;; esac
   # Wire, faults, acceptance, e2e and chaos wait for processes most of the time.
-  [ $# -gt 0 ] || set -- quick wire+provider+services faults+acceptance e2e+console+chaos
+  [ $# -gt 0 ] || set -- lint quick wire+provider+services faults+acceptance e2e+console+chaos
   for suite in ${*//+/ }; do
     case " $SUITES " in *" $suite "*) ;; *) say "penstock: there is no suite \"$suite\""; suite_help >&2; exit 2 ;; esac
   done
   LOGS=$(mktemp -d "${TMPDIR:-/tmp}/penstock-test.XXXXXX")
+  touch "$LOGS/started"
+  install_for ${*//+/ }
   for suite in "$@"; do run_suite "$suite"; done
   # Once more at the end, where it is looked for, and which may be all that is kept of a long output.
   for suite in $FAILED; do complaint "$suite"; done
   [ -z "$FAILED" ] || die "failed:$FAILED"
+  check_skips "$LOGS/started"
   rm -r "$LOGS"
   say "All suites passed after $((SECONDS / 60)) min $((SECONDS % 60)) s: $*"
 }

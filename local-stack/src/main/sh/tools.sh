@@ -52,6 +52,13 @@ install_fault_tools() {
   { apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -q -y $missing; } >&2
 }
 
+install_shellcheck() {
+  command -v shellcheck >/dev/null && return 0
+  [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null || die "no shellcheck found. Install it (Debian: apt-get install shellcheck)."
+  say "Installing shellcheck …"
+  { apt-get update -q && DEBIAN_FRONTEND=noninteractive apt-get install -q -y shellcheck; } >&2
+}
+
 # Client libraries of the end-to-end tests: JavaScript beside the browser driver, Python in an environment of its own.
 install_clients() {
   need_node
@@ -119,6 +126,7 @@ install_tools() {
   install_go_tools
   install_browser
   install_fault_tools
+  install_shellcheck
   install_clients
   install_terraform
   say "Tools are in $TOOL_BIN; add it to PATH to use them."

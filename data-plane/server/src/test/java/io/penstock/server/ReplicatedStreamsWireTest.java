@@ -276,7 +276,7 @@ class ReplicatedStreamsWireTest {
             load.finish();
             assertReadBack(follower, "O", load.objects);
             assumeThat(nodes.node(leader).log().substring(logged))
-                    .as("nobody wanted another leader meanwhile")
+                    .as("inconclusive: another leader was wanted meanwhile")
                     .doesNotContain(group + ": this node leads no more");
             assertThat(load.answers).isNotEmpty().allMatch(answer -> answer.contains("\"seq\""));
         }
@@ -331,7 +331,7 @@ class ReplicatedStreamsWireTest {
         }
         String log = nodes.node(leader).log();
         assumeThat(log.substring(log.indexOf("Trapped")))
-                .as("it led until then, and nobody had wanted another leader before")
+                .as("inconclusive: another leader was wanted before the signal")
                 .contains(group + ": this node leads no more");
         JsonNode[] info = new JsonNode[1];
         Awaitility.await("the consumer").atMost(TestingNodes.PATIENCE).until(() -> {
