@@ -58,6 +58,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/signup/by-invitation": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Make a login and accept an invitation
+         * @description For an invited address that has no login; 409 `already_exists` if it has one. The person gets no organisation of their own.
+         */
+        post: operations["signUpByInvitation"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/signup/{signup}/resend": {
         parameters: {
             query?: never;
@@ -156,7 +176,11 @@ export interface paths {
         /** Own organisations */
         get: operations["listOrganizations"];
         put?: never;
-        post?: never;
+        /**
+         * Start an organisation
+         * @description The caller becomes its owner. Its first project and account follow within seconds; `GET /v1/me` shows the progress. A person starts at most five by default.
+         */
+        post: operations["createOrganization"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1770,7 +1794,7 @@ export interface components {
          * @description Stable code; new ones may be added, none is renamed.
          * @enum {string}
          */
-        ErrorCode: "invalid_request" | "invalid_cursor" | "unknown_field" | "idempotency_key_required" | "unauthenticated" | "token_expired" | "token_revoked" | "csrf_failed" | "permission_denied" | "ip_not_allowed" | "account_suspended" | "not_found" | "method_not_allowed" | "not_acceptable" | "already_exists" | "has_dependents" | "last_owner" | "deletion_protected" | "limit_below_usage" | "state_conflict" | "operation_in_progress" | "idempotency_in_progress" | "version_mismatch" | "payload_too_large" | "unsupported_media_type" | "validation_failed" | "broker_rejected" | "idempotency_key_reused" | "immutable_field" | "subject_overlap" | "secret_already_delivered" | "dependency_failed" | "precondition_required" | "rate_limited" | "quota_exceeded" | "internal" | "broker_error" | "unavailable" | "broker_timeout" | "deleted_recoverable" | "cyclic_import";
+        ErrorCode: "invalid_request" | "invalid_cursor" | "unknown_field" | "idempotency_key_required" | "unauthenticated" | "token_expired" | "token_revoked" | "csrf_failed" | "permission_denied" | "ip_not_allowed" | "account_suspended" | "not_found" | "method_not_allowed" | "not_acceptable" | "already_exists" | "has_dependents" | "last_owner" | "deletion_protected" | "limit_below_usage" | "state_conflict" | "operation_in_progress" | "idempotency_in_progress" | "version_mismatch" | "payload_too_large" | "uri_too_long" | "headers_too_large" | "unsupported_media_type" | "validation_failed" | "broker_rejected" | "idempotency_key_reused" | "immutable_field" | "subject_overlap" | "secret_already_delivered" | "dependency_failed" | "precondition_required" | "rate_limited" | "quota_exceeded" | "internal" | "broker_error" | "unavailable" | "broker_timeout" | "deleted_recoverable" | "cyclic_import";
         InvalidParameter: {
             field: string;
             rule: string;
@@ -1829,6 +1853,8 @@ export interface components {
              * @description The password to sign in with. At least 12 characters.
              */
             password: string;
+            /** @description Also open a session: the answer sets its cookie, and `login_url` does not ask for the password again. */
+            sign_in?: boolean;
         };
         SignupVerifyLinkRequest: {
             /** @description The token of the mail's link. */
@@ -1838,6 +1864,19 @@ export interface components {
              * @description The password to sign in with. At least 12 characters.
              */
             password: string;
+            /** @description Also open a session: the answer sets its cookie, and `login_url` does not ask for the password again. */
+            sign_in?: boolean;
+        };
+        SignupByInvitationRequest: {
+            /** @description The token of the invitation's link. */
+            token: string;
+            /**
+             * Format: password
+             * @description The password to sign in with. At least 12 characters.
+             */
+            password: string;
+            /** @description Also open a session: the answer sets its cookie, and `login_url` does not ask for the password again. */
+            sign_in?: boolean;
         };
         SignupVerified: {
             /**
@@ -1923,6 +1962,9 @@ export interface components {
         ETag: string;
         OrganizationPatch: {
             name?: string;
+        };
+        OrganizationCreate: {
+            name: string;
         };
         Project: {
             /** @example proj_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
@@ -4031,7 +4073,7 @@ export interface components {
              */
             expires_in?: string;
         };
-        /** @description A share as its target sees it: what is offered, and nothing else of the exporter. */
+        /** @description A share as its target sees it: what is offered, and by whom. */
         Offer: {
             /** @example shr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
             share_id: string;
@@ -4047,6 +4089,8 @@ export interface components {
             exporter_account_id: string | null;
             /** @description A public account nkey (A…). */
             exporter_public_key: string;
+            /** @description The exporter's organisation and account as they were called when it made the offer. Anybody can choose any name; only the key proves who offers. Null for older offers. */
+            exporter_name?: string | null;
             name: components["schemas"]["Slug"];
             subject: string;
             /** @enum {string} */
@@ -4829,6 +4873,32 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    signUpByInvitation: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SignupByInvitationRequest"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SignupVerified"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     resendSignup: {
         parameters: {
             query?: never;
@@ -4971,6 +5041,38 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["OrganizationPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createOrganization: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["OrganizationCreate"];
+            };
+        };
+        responses: {
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Organization"];
                 };
             };
             default: components["responses"]["Problem"];

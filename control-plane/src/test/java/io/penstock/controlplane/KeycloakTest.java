@@ -120,6 +120,43 @@ class KeycloakTest extends ApiTest {
     }
 
     @Test
+    void passwordIsTypedOnceAtSignUp() throws Exception {
+        String email = "once-" + UUID.randomUUID().toString().substring(0, 8) + "@meridian.test";
+        String verify = "/v1/signup/" + signup(email, 202).path("signup_id").asText() + "/verify";
+        Browser browser = new Browser(origin);
+
+        JsonNode verified = browser.postJson(verify, Map.of("code", code(email), "password", PASSWORD, "sign_in", true))
+                .json();
+        Browser.Page in = browser.open(verified.path("login_url").asText().replace("redirect=/", "redirect=/v1/me"));
+
+        assertThat(in.json().at("/user/email").asText()).isEqualTo(email);
+        assertCookiesHoldNoToken(browser);
+        Map<String, String> before = browser.cookies();
+        browser.post("/auth/logout", in.json().path("csrf_token").asText());
+        browser.restore(before);
+        assertThat(browser.open("/v1/me").status()).isEqualTo(401);
+    }
+
+    @Test
+    void sessionOutlastsAnOutageOfTheDatabase() throws Exception {
+        Browser browser = new Browser(origin);
+        browser.submit(browser.open("/auth/login?redirect=/v1/me"), registered("outage"), PASSWORD);
+        try (Connection owner = PostgresResource.connect(PostgresResource.OWNER)) {
+            owner.setAutoCommit(false);
+            owner.createStatement().execute("lock table login_session in access exclusive mode");
+
+            assertThat(browser.open("/v1/me").status()).isEqualTo(503);
+        }
+        assertThat(browser.open("/v1/me").status()).isEqualTo(200);
+    }
+
+    @Test
+    void emptyAddressFindsNobody() throws Exception {
+        registered("first");
+        assertThat(bean(UserDirectory.class).findByEmail("")).isEmpty();
+    }
+
+    @Test
     void deletedPersonCannotSignIn() throws Exception {
         String email = registered("gone");
         UserDirectory directory = bean(UserDirectory.class);

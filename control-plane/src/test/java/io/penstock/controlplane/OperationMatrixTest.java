@@ -7,12 +7,15 @@ import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.Contract;
 import io.penstock.controlplane.testing.Contract.Operation;
+import io.penstock.controlplane.testing.OddInputs;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.ResourceSeeds;
 import io.penstock.controlplane.testing.Tenant;
 import io.penstock.controlplane.testing.TestingBroker;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -159,6 +162,28 @@ class OperationMatrixTest extends ApiTest {
                     assertThat(answer.code()).as(operation.id()).isEqualTo("unknown_field");
                     assertThat(answer.text("invalid_parameters.0.field")).isEqualTo("org_id");
                 });
+    }
+
+    @Test
+    void noOddValueGivesAServerError() {
+        List<String> failed = new ArrayList<>();
+        // Deletions come last, so that the other calls find their objects.
+        operations.stream()
+                .filter(one -> !"logout".equals(one.id()))
+                .sorted(Comparator.comparing(one -> "DELETE".equals(one.method())))
+                .forEach(operation -> {
+                    for (OddInputs.Call odd :
+                            OddInputs.of(operation, path(operation, ids), () -> body(operation, ids))) {
+                        Answer answer =
+                                tenant.api().unchecked(operation.method(), odd.path(), odd.body(), withEtag(headers()));
+                        boolean explained =
+                                answer.status() < 400 || !answer.code().isEmpty();
+                        if (answer.status() >= 500 || !explained) {
+                            failed.add(operation.id() + " " + odd.what() + ": " + answer.status());
+                        }
+                    }
+                });
+        assertThat(failed).isEmpty();
     }
 
     @Test
@@ -343,6 +368,7 @@ class OperationMatrixTest extends ApiTest {
         String name = "n-" + UUID.randomUUID().toString().substring(0, 8);
         return switch (operation.id()) {
             case "createProject",
+                    "createOrganization",
                     "createAccount",
                     "createSigningKeyGroup",
                     "createUser",

@@ -44,6 +44,8 @@ class SharingTest extends ApiTest {
                 importer.api().get(importer.accountPath() + "/offers").body().at("/data/0");
         assertThat(offer.path("subject").asText()).isEqualTo("orders.>");
         assertThat(offer.path("exporter_account_id").isNull()).isTrue();
+        assertThat(offer.path("exporter_name").asText())
+                .isEqualTo(exporter.email().replaceAll("@.*", "") + ", default");
         assertThat(offer.toString()).doesNotContain(exporter.org()).doesNotContain(exporter.account());
         Answer imported = importer.api()
                 .post(

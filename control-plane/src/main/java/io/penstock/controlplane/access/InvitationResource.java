@@ -15,6 +15,7 @@ import io.penstock.controlplane.web.Shown;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.inject.Inject;
 import jakarta.validation.constraints.Email;
+import jakarta.validation.constraints.NotEmpty;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Size;
 import jakarta.ws.rs.Consumes;
@@ -78,7 +79,7 @@ public class InvitationResource {
 
     /** A new invitation. */
     public record InvitationCreate(
-            @NotNull(message = "an e-mail address is needed")
+            @NotEmpty(message = "an e-mail address is needed")
             @Email(message = "this is not an e-mail address")
             @Size(max = 254, message = "at most 254 characters")
             String email,
@@ -86,7 +87,11 @@ public class InvitationResource {
             @NotNull(message = "a role is needed") String role,
 
             @Size(max = 64, message = "at most 64 characters")
-            String projectId) {}
+            String projectId) {
+        public InvitationCreate {
+            email = email == null ? null : email.strip();
+        }
+    }
 
     /** The secret of a mail's link. */
     public record InvitationToken(

@@ -166,7 +166,7 @@ public class Invitations {
         audit.success(scope, "invitation.revoked", resource(row), details(row));
     }
 
-    InvitationPreview preview(String token) {
+    public InvitationPreview preview(String token) {
         return bySecret(
                 token,
                 (row, org) -> new InvitationPreview(
@@ -174,7 +174,7 @@ public class Invitations {
     }
 
     /** Checks again what may have changed since the mail: the inviter's rights, the organisation, the invitation itself. */
-    InvitationAccepted accept(Principal who, String token) {
+    public InvitationAccepted accept(Principal who, String token) {
         return bySecret(token, (row, org) -> {
             if (!row.email.equals(who.email().toLowerCase(Locale.ROOT))) {
                 throw ProblemException.of(
@@ -193,7 +193,12 @@ public class Invitations {
                     .anyMatch(
                             one -> one.role() == row.role() && java.util.Objects.equals(one.projectId, row.projectId));
             if (!has) {
-                roles.give(scope, Principal.Kind.USER, who.userId(), row.role(), row.projectId);
+                roles.give(
+                        new Scope(org, null, inviter(row), inviter),
+                        Principal.Kind.USER,
+                        who.userId(),
+                        row.role(),
+                        row.projectId);
             }
             row.state(InvitationState.ACCEPTED);
             row.acceptedAt = clock.instant();
@@ -202,6 +207,12 @@ public class Invitations {
             audit.success(scope, "member.joined", "/v1/orgs/" + org + "/members/" + who.userId(), details(row));
             return new InvitationAccepted(org, organizations.findById(org).name, row.role);
         });
+    }
+
+    /** The role of an accepted invitation is given by whoever invited. */
+    private static Principal inviter(InvitationEntity row) {
+        Principal.Kind kind = row.inviterId.startsWith("sa_") ? Principal.Kind.SERVICE_ACCOUNT : Principal.Kind.USER;
+        return new Principal(kind, row.inviterId, "", null, row.inviterName, null);
     }
 
     /** With the row locked, so that of accepting twice, or accepting and revoking, one comes first. */

@@ -37,6 +37,9 @@ public class RoleAssignments {
     Audit audit;
 
     @Inject
+    PrincipalNames names;
+
+    @Inject
     Ids ids;
 
     @Inject
@@ -72,7 +75,7 @@ public class RoleAssignments {
         row.createdBy = scope.principal().userId();
         rows.persistAndFlush(row);
         locator.add(row.id, scope.orgId(), projectId == null ? scope.orgId() : projectId);
-        audit.success(scope, "role.given", "/v1/role-assignments/" + row.id, details(row));
+        audit.success(scope, "role.given", "/v1/role-assignments/" + row.id, details(scope, row));
         return row;
     }
 
@@ -119,7 +122,7 @@ public class RoleAssignments {
         rows.delete(row);
         rows.flush();
         locator.remove(row.id);
-        audit.success(scope, "role.taken", "/v1/role-assignments/" + row.id, details(row));
+        audit.success(scope, "role.taken", "/v1/role-assignments/" + row.id, details(scope, row));
     }
 
     /** Two who would each take the other's ownership away wait here; `no key`, since every audit event refers to the row. */
@@ -136,9 +139,10 @@ public class RoleAssignments {
         }
     }
 
-    private static Map<String, Object> details(RoleAssignmentEntity row) {
+    private Map<String, Object> details(Scope scope, RoleAssignmentEntity row) {
         Map<String, Object> out = new LinkedHashMap<>();
         out.put("principal_id", row.principalId);
+        names.find(scope, row.principalId).ifPresent(found -> out.put("principal_name", found.name()));
         out.put("role", row.role);
         out.put("project_id", row.projectId);
         return out;

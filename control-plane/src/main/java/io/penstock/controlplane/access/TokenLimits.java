@@ -25,7 +25,8 @@ final class TokenLimits {
             throw ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, "scopes", "min", "at least one scope");
         }
         given.stream()
-                .filter(scope -> scope == null || !TokenGrant.isScope(scope))
+                .map(String::valueOf)
+                .filter(scope -> !TokenGrant.isScope(scope))
                 .findFirst()
                 .ifPresent(scope -> {
                     throw ProblemException.invalidField(

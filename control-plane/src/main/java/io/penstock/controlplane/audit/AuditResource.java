@@ -110,7 +110,11 @@ public class AuditResource {
             return;
         }
         try {
-            parameters.put(key, Instant.parse(value));
+            Instant time = Instant.parse(value);
+            if (value.startsWith("+") || value.startsWith("-")) {
+                throw ProblemException.invalidQuery(name, "the year must have four digits");
+            }
+            parameters.put(key, time);
             query.append(" and ").append(condition);
         } catch (DateTimeParseException malformed) {
             throw ProblemException.invalidQuery(name, "must be a time such as 2026-11-30T09:00:00Z");

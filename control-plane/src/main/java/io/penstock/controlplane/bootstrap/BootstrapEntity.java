@@ -6,7 +6,7 @@ import jakarta.persistence.Id;
 import jakarta.persistence.Table;
 import java.time.Instant;
 
-/** The set-up of one person's first organisation. All ids are chosen at the start, so each step can be repeated. */
+/** The set-up of the organisation that a person started last. All ids are chosen at the start, so each step can be repeated. */
 @Entity
 @Table(name = "bootstrap")
 public class BootstrapEntity {
@@ -14,19 +14,19 @@ public class BootstrapEntity {
     @Column(name = "user_id")
     public String userId;
 
-    @Column(name = "org_id", updatable = false)
+    @Column(name = "org_id")
     public String orgId;
 
-    @Column(name = "project_id", updatable = false)
+    @Column(name = "project_id")
     public String projectId;
 
-    @Column(name = "account_id", updatable = false)
+    @Column(name = "account_id")
     public String accountId;
 
-    @Column(name = "group_id", updatable = false)
+    @Column(name = "group_id")
     public String groupId;
 
-    @Column(name = "org_name", updatable = false)
+    @Column(name = "org_name")
     public String orgName;
 
     public String state;
@@ -35,6 +35,9 @@ public class BootstrapEntity {
     public String steps;
 
     public int attempts;
+
+    /** How many organisations the person has started, this one included. */
+    public int organizations;
 
     @Column(name = "due_at")
     public Instant dueAt;

@@ -3,6 +3,7 @@ package io.penstock.controlplane.bootstrap;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.penstock.controlplane.org.OrganizationStarter;
 import io.penstock.controlplane.org.Organizations;
 import io.penstock.controlplane.signup.SignupRepository;
 import io.penstock.controlplane.tenancy.Principal;
@@ -23,6 +24,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.jboss.logging.Logger;
 
 /**
@@ -30,7 +32,7 @@ import org.jboss.logging.Logger;
  * whoever finds it unfinished and due goes on where it stopped, on any node and after any crash.
  */
 @ApplicationScoped
-public class Bootstraps {
+public class Bootstraps implements OrganizationStarter {
     private static final Logger LOG = Logger.getLogger(Bootstraps.class);
     /** A saga whose runner died is taken up after this time. */
     private static final Duration LEASE = Duration.ofSeconds(60);
@@ -72,6 +74,9 @@ public class Bootstraps {
     @Inject
     Background background;
 
+    @ConfigProperty(name = "penstock.organizations-per-person", defaultValue = "5")
+    int maxOrganizations;
+
     /** Starts the saga unless the person has one or belongs to an organisation already. */
     public void start(Principal who) {
         if (find(who) != null || !organizations.memberships(who).isEmpty()) {
@@ -82,16 +87,7 @@ public class Bootstraps {
                 .orElse(null));
         BootstrapEntity plan = new BootstrapEntity();
         plan.userId = who.userId();
-        plan.orgId = ids.next("org");
-        plan.projectId = ids.next("proj");
-        plan.accountId = ids.next("acct");
-        plan.groupId = ids.next("skg");
-        plan.orgName = name == null || name.isBlank() ? who.email().replaceAll("@.*", "") : name;
-        plan.state = "running";
-        plan.steps = write(Arrays.stream(BootstrapStep.values())
-                .map(step -> new BootstrapView.Step(step.code(), "pending", null))
-                .toList());
-        plan.dueAt = clock.instant().plus(LEASE);
+        prepare(plan, name == null || name.isBlank() ? who.email().replaceAll("@.*", "") : name);
         try {
             tenancy.asUser(who, () -> {
                 sagas.persistAndFlush(plan);
@@ -106,10 +102,61 @@ public class Bootstraps {
         background.run("set-up", () -> advance(plan, who));
     }
 
+    @Override
+    public String startAnother(Principal who, String name) {
+        BootstrapEntity plan = tenancy.asUser(who, () -> {
+            BootstrapEntity row = sagas.findById(who.userId(), LockModeType.PESSIMISTIC_WRITE);
+            if (row == null) {
+                row = new BootstrapEntity();
+                row.userId = who.userId();
+            } else {
+                requireRoom(row);
+            }
+            prepare(row, name);
+            sagas.persistAndFlush(row);
+            return row;
+        });
+        try {
+            steps.run(BootstrapStep.ORGANIZATION, plan, who);
+        } finally {
+            background.run("set-up", () -> advance(plan, who));
+        }
+        return plan.orgId;
+    }
+
+    private void requireRoom(BootstrapEntity last) {
+        if (!"ready".equals(last.state)) {
+            throw ProblemException.of(ErrorCode.OPERATION_IN_PROGRESS, "Your last organisation is still being set up.")
+                    .header("Retry-After", "1");
+        }
+        if (last.organizations >= maxOrganizations) {
+            throw ProblemException.of(
+                            ErrorCode.STATE_CONFLICT,
+                            "A person starts at most " + maxOrganizations
+                                    + " organisations. Use a project in one that you have.")
+                    .param("max_organizations", maxOrganizations);
+        }
+    }
+
+    private void prepare(BootstrapEntity plan, String name) {
+        plan.orgId = ids.next("org");
+        plan.projectId = ids.next("proj");
+        plan.accountId = ids.next("acct");
+        plan.groupId = ids.next("skg");
+        plan.orgName = name;
+        plan.state = "running";
+        plan.steps = write(Arrays.stream(BootstrapStep.values())
+                .map(step -> new BootstrapView.Step(step.code(), "pending", null))
+                .toList());
+        plan.dueAt = clock.instant().plus(LEASE);
+        plan.attempts = 0;
+        plan.organizations++;
+    }
+
     public BootstrapView view(Principal who) {
         start(who);
         BootstrapEntity saga = find(who);
-        if (saga == null) {
+        if (saga == null || hasLeft(who, saga)) {
             return new BootstrapView("ready", List.of(), null, null, null, null);
         }
         List<BootstrapView.Step> list = read(saga.steps);
@@ -179,13 +226,23 @@ public class Bootstraps {
 
     private void keep(BootstrapEntity saga, List<BootstrapView.Step> list, String state, Duration due, int failures) {
         tenancy.worker(() -> {
-            BootstrapEntity row = sagas.findById(saga.userId);
+            BootstrapEntity row = sagas.findById(saga.userId, LockModeType.PESSIMISTIC_WRITE);
+            if (!row.orgId.equals(saga.orgId)) {
+                // Another runner finished this set-up, and the person has started the next.
+                return null;
+            }
             row.steps = write(list);
             row.state = state;
             row.attempts += failures;
             row.dueAt = clock.instant().plus(due);
             return null;
         });
+    }
+
+    private boolean hasLeft(Principal who, BootstrapEntity saga) {
+        return "ready".equals(saga.state)
+                && organizations.memberships(who).stream()
+                        .noneMatch(one -> one.id().equals(saga.orgId));
     }
 
     private BootstrapEntity find(Principal who) {

@@ -2,6 +2,7 @@ package io.penstock.controlplane.identity;
 
 import io.penstock.controlplane.tenancy.Principal;
 import io.penstock.controlplane.web.ErrorCode;
+import io.penstock.controlplane.web.Outages;
 import io.penstock.controlplane.web.ProblemException;
 import io.quarkus.oidc.RefreshToken;
 import io.quarkus.security.identity.CurrentIdentityAssociation;
@@ -35,7 +36,7 @@ public class Identities {
             identity = association.getDeferredIdentity().await().atMost(PATIENCE);
         } catch (RuntimeException refused) {
             LOG.debugf("session refused: %s", refused.toString());
-            throw unauthenticated();
+            throw Outages.of(refused).orElseGet(Identities::unauthenticated);
         }
         if (identity == null || identity.isAnonymous()) {
             throw unauthenticated();

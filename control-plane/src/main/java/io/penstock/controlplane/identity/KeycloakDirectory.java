@@ -33,7 +33,9 @@ public class KeycloakDirectory implements UserDirectory {
     @Override
     public Optional<DirectoryUser> findByEmail(String email) {
         List<UserRepresentation> found = users().searchByEmail(email, true);
+        // Keycloak takes an empty address for no filter at all.
         return found.stream()
+                .filter(user -> email.equalsIgnoreCase(user.getEmail()))
                 .findFirst()
                 .map(user -> new DirectoryUser(
                         user.getId(),

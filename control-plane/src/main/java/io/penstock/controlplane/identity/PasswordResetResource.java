@@ -5,6 +5,7 @@ import io.penstock.controlplane.web.Public;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.inject.Inject;
 import jakarta.validation.constraints.Email;
+import jakarta.validation.constraints.NotEmpty;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Size;
 import jakarta.ws.rs.Consumes;
@@ -26,10 +27,14 @@ public class PasswordResetResource {
 
     /** Whose. */
     public record PasswordResetRequest(
-            @NotNull(message = "an e-mail address is needed")
+            @NotEmpty(message = "an e-mail address is needed")
             @Email(message = "this is not an e-mail address")
             @Size(max = 254, message = "at most 254 characters")
-            String email) {}
+            String email) {
+        public PasswordResetRequest {
+            email = email == null ? null : email.strip();
+        }
+    }
 
     /** The same for every address. */
     public record PasswordResetSent(String email) {}

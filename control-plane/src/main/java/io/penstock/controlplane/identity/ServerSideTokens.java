@@ -1,9 +1,11 @@
 package io.penstock.controlplane.identity;
 
+import io.penstock.controlplane.web.ProblemException;
 import io.quarkus.oidc.AuthorizationCodeTokens;
 import io.quarkus.oidc.OidcRequestContext;
 import io.quarkus.oidc.OidcTenantConfig;
 import io.quarkus.oidc.TokenStateManager;
+import io.quarkus.oidc.runtime.OidcUtils;
 import io.quarkus.security.AuthenticationFailedException;
 import io.smallrye.mutiny.Uni;
 import io.vertx.ext.web.RoutingContext;
@@ -11,6 +13,8 @@ import jakarta.annotation.Priority;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Alternative;
 import jakarta.inject.Inject;
+import java.util.Optional;
+import org.jboss.logging.Logger;
 
 /**
  * Keeps tokens on the server: the session cookie carries the id of a {@link Sessions} record and nothing else.
@@ -22,6 +26,8 @@ import jakarta.inject.Inject;
 @Priority(1)
 @ApplicationScoped
 public class ServerSideTokens implements TokenStateManager {
+    private static final Logger LOG = Logger.getLogger(ServerSideTokens.class);
+
     /** Set by Quarkus on a request whose tokens it has renewed. It has no public constant; KeycloakTest fails without it. */
     private static final String RENEWED = "refresh_token_grant_response";
 
@@ -48,7 +54,12 @@ public class ServerSideTokens implements TokenStateManager {
         }
         String id = routing.get(SESSION_ID);
         return context.runBlocking(() -> {
-            sessions.renew(id, kept);
+            try {
+                sessions.renew(id, kept);
+            } catch (ProblemException away) {
+                // The stored refresh token is still good, so the next call renews again.
+                LOG.warnf("renewed tokens were not stored: %s", away.getMessage());
+            }
             return id;
         });
     }
@@ -60,7 +71,7 @@ public class ServerSideTokens implements TokenStateManager {
             String id,
             OidcRequestContext<AuthorizationCodeTokens> context) {
         routing.put(SESSION_ID, id);
-        return context.runBlocking(() -> sessions.find(id)
+        return context.runBlocking(() -> find(routing, id)
                 .map(kept -> new AuthorizationCodeTokens(
                         kept.idToken(), kept.accessToken(), kept.refreshToken(), kept.expiresIn(), kept.scope()))
                 .orElseThrow(() -> new AuthenticationFailedException("the session has ended")));
@@ -76,6 +87,16 @@ public class ServerSideTokens implements TokenStateManager {
             sessions.end(id);
             return null;
         });
+    }
+
+    /** Quarkus removes the cookie after any failure here, unless the request no longer lists it as a session cookie. */
+    private Optional<Sessions.Tokens> find(RoutingContext routing, String id) {
+        try {
+            return sessions.find(id);
+        } catch (ProblemException away) {
+            routing.remove(OidcUtils.SESSION_COOKIE_NAME);
+            throw away;
+        }
     }
 
     private static boolean renewed(RoutingContext routing) {

@@ -26,7 +26,7 @@ public class Users {
     @Inject
     Clock clock;
 
-    Principal principal(String sub, String email, String name) {
+    public Principal principal(String sub, String email, String name) {
         String fresh = ids.next("usrp");
         return tenancy.asSubject(sub, fresh, () -> {
             List<?> found = database.createNativeQuery(

@@ -102,6 +102,10 @@ final class KvForm implements Buckets.Form {
 
     /** The stream of the bucket a body names. */
     private static ObjectNode origin(JsonNode given) {
+        if (!given.isObject()) {
+            throw ProblemException.invalidField(
+                    ErrorCode.INVALID_REQUEST, "sources", "type", "each source is an object with a name");
+        }
         ObjectNode out = given.deepCopy();
         String name = given.path("name").asText();
         out.put("name", StreamKind.KV_BUCKET.holds(name) ? name : StreamKind.KV_BUCKET.stream(name));

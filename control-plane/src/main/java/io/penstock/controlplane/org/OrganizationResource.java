@@ -6,6 +6,7 @@ import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.web.Bodies;
 import io.penstock.controlplane.web.Etags;
+import io.penstock.controlplane.web.Idempotency;
 import io.penstock.controlplane.web.Paging;
 import io.penstock.controlplane.web.RequestInfo;
 import io.penstock.controlplane.web.Requires;
@@ -13,11 +14,13 @@ import io.penstock.controlplane.web.Self;
 import io.penstock.controlplane.web.Shown;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.inject.Inject;
+import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Size;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.HeaderParam;
 import jakarta.ws.rs.PATCH;
+import jakarta.ws.rs.POST;
 import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
@@ -57,12 +60,27 @@ public class OrganizationResource {
     Audit audit;
 
     @Inject
+    Idempotency idempotency;
+
+    @Inject
+    OrganizationStarter starter;
+
+    @Inject
     Clock clock;
 
     /** An organisation as it is shown. */
     public record Organization(
             String id, String name, String state, String role, Instant createdAt, Instant updatedAt, String etag)
             implements Shown {}
+
+    /** A new organisation. */
+    public record OrganizationCreate(
+            @NotNull(message = "a name is needed") @Size(min = 1, max = 80, message = "1 to 80 characters")
+            String name) {
+        public OrganizationCreate {
+            name = name == null ? null : name.strip();
+        }
+    }
 
     /** What may be changed. */
     public record OrganizationPatch(
@@ -79,6 +97,18 @@ public class OrganizationResource {
                 .flatMap(Optional::stream)
                 .toList();
         return paging.slice(window, all, Organization::id);
+    }
+
+    @POST
+    @Self
+    @Path("/orgs")
+    @Consumes("application/json")
+    public Response create(byte[] body) {
+        OrganizationCreate form = bodies.read(body, OrganizationCreate.class);
+        return idempotency.once(body, () -> {
+            String id = starter.startAnother(request.principal(), form.name());
+            return Idempotency.Answer.created("/v1/orgs/", tenancy.onOrganization(request.principal(), id, this::load));
+        });
     }
 
     @GET

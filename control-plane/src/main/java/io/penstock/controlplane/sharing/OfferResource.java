@@ -59,6 +59,7 @@ public class OfferResource {
             String accountId,
             String exporterAccountId,
             String exporterPublicKey,
+            String exporterName,
             String name,
             String subject,
             String type,

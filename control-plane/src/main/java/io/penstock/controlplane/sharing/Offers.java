@@ -89,6 +89,7 @@ public class Offers {
                 account.id,
                 row.orgId.equals(scope.orgId()) ? row.accountId : null,
                 row.exporterPublicKey,
+                row.exporterName,
                 row.exportName,
                 row.subject,
                 row.type,

@@ -45,6 +45,10 @@ public class ShareEntity extends TenantEntity {
     @Column(name = "exporter_public_key", updatable = false)
     public String exporterPublicKey;
 
+    /** Organisation and account, as they were called when the share was made. */
+    @Column(name = "exporter_name", updatable = false)
+    public String exporterName;
+
     @Column(name = "export_name")
     public String exportName;
 

@@ -5,6 +5,7 @@ import io.penstock.controlplane.account.AccountRepository;
 import io.penstock.controlplane.accountservice.AccountService;
 import io.penstock.controlplane.audit.Audit;
 import io.penstock.controlplane.operation.Outcome;
+import io.penstock.controlplane.org.OrganizationRepository;
 import io.penstock.controlplane.tenancy.Locator;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.tenancy.Scope;
@@ -46,6 +47,9 @@ public class Shares {
     Audit audit;
 
     @Inject
+    OrganizationRepository organizations;
+
+    @Inject
     Ids ids;
 
     @Inject
@@ -82,6 +86,7 @@ public class Shares {
         row.importerAccountId = accepted ? target.id : null;
         row.expiresAt = expiry(row.createdAt, form.expiresIn());
         row.exporterPublicKey = known(exporter);
+        row.exporterName = organizations.findById(scope.orgId()).name + ", " + exporter.name;
         row.subject = export.subject;
         row.type = export.type;
         Exports.describe(row, export);

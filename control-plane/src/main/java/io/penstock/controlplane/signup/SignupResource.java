@@ -1,10 +1,12 @@
 package io.penstock.controlplane.signup;
 
+import io.penstock.controlplane.identity.PasswordSignIn;
 import io.penstock.controlplane.web.Bodies;
 import io.penstock.controlplane.web.Public;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.inject.Inject;
 import jakarta.validation.constraints.Email;
+import jakarta.validation.constraints.NotEmpty;
 import jakarta.validation.constraints.NotNull;
 import jakarta.validation.constraints.Size;
 import jakarta.ws.rs.Consumes;
@@ -13,6 +15,8 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.core.Response;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 
 /** Sign-up. Answers are the same whether an address is known or not. */
@@ -26,15 +30,25 @@ public class SignupResource {
     @Inject
     Bodies bodies;
 
+    @Inject
+    InvitedSignups invited;
+
+    @Inject
+    PasswordSignIn sessions;
+
     /** The form. The password comes with the confirmation, from whoever has the mail. */
     public record SignupRequest(
-            @NotNull(message = "an e-mail address is needed")
+            @NotEmpty(message = "an e-mail address is needed")
             @Email(message = "this is not an e-mail address")
             @Size(max = 254, message = "at most 254 characters")
             String email,
 
             @Size(min = 1, max = 80, message = "1 to 80 characters")
-            String organizationName) {}
+            String organizationName) {
+        public SignupRequest {
+            email = email == null ? null : email.strip();
+        }
+    }
 
     /** What the browser learns. */
     public record Signup(String signupId, String email, Instant resendAfter, Instant expiresAt) {}
@@ -45,7 +59,9 @@ public class SignupResource {
             String code,
 
             @NotNull(message = "a password is needed") @Size(min = 12, max = 128, message = "12 to 128 characters")
-            String password) {
+            String password,
+
+            Boolean signIn) {
         @Override
         public String toString() {
             return "SignupVerifyRequest";
@@ -58,10 +74,27 @@ public class SignupResource {
             String token,
 
             @NotNull(message = "a password is needed") @Size(min = 12, max = 128, message = "12 to 128 characters")
-            String password) {
+            String password,
+
+            Boolean signIn) {
         @Override
         public String toString() {
             return "SignupVerifyLinkRequest";
+        }
+    }
+
+    /** The token of an invitation's link, and the password of the person who has no login yet. */
+    public record SignupByInvitationRequest(
+            @NotNull(message = "the token is needed") @Size(min = 20, max = 100, message = "take the whole link")
+            String token,
+
+            @NotNull(message = "a password is needed") @Size(min = 12, max = 128, message = "12 to 128 characters")
+            String password,
+
+            Boolean signIn) {
+        @Override
+        public String toString() {
+            return "SignupByInvitationRequest";
         }
     }
 
@@ -80,18 +113,27 @@ public class SignupResource {
     @Public
     @Path("/{signup}/verify")
     @Consumes("application/json")
-    public SignupVerified verify(@PathParam("signup") String signup, byte[] body) {
+    public Response verify(@PathParam("signup") String signup, byte[] body) {
         SignupVerifyRequest form = bodies.read(body, SignupVerifyRequest.class);
-        return signups.verifyCode(signup, form.code(), form.password());
+        return verified(signups.verifyCode(signup, form.code(), form.password()), form.password(), form.signIn());
     }
 
     @POST
     @Public
     @Path("/verify-link")
     @Consumes("application/json")
-    public SignupVerified verifyLink(byte[] body) {
+    public Response verifyLink(byte[] body) {
         SignupVerifyLinkRequest form = bodies.read(body, SignupVerifyLinkRequest.class);
-        return signups.verifyLink(form.token(), form.password());
+        return verified(signups.verifyLink(form.token(), form.password()), form.password(), form.signIn());
+    }
+
+    @POST
+    @Public
+    @Path("/by-invitation")
+    @Consumes("application/json")
+    public Response byInvitation(byte[] body) {
+        SignupByInvitationRequest form = bodies.read(body, SignupByInvitationRequest.class);
+        return verified(invited.join(form.token(), form.password()), form.password(), form.signIn());
     }
 
     @POST
@@ -99,5 +141,15 @@ public class SignupResource {
     @Path("/{signup}/resend")
     public Response resend(@PathParam("signup") String signup) {
         return Response.accepted(signups.resend(signup)).build();
+    }
+
+    /** With a session the login URL leads straight to the console; without one, to the sign-in page. */
+    private Response verified(String email, String password, Boolean signIn) {
+        Response.ResponseBuilder answer = Response.ok(new SignupVerified(
+                "/auth/login?redirect=/&login_hint=" + URLEncoder.encode(email, StandardCharsets.UTF_8)));
+        if (Boolean.TRUE.equals(signIn)) {
+            sessions.open(email, password).ifPresent(answer::cookie);
+        }
+        return answer.build();
     }
 }

@@ -4,7 +4,6 @@ import io.penstock.controlplane.identity.Persons;
 import io.penstock.controlplane.identity.UserDirectory;
 import io.penstock.controlplane.signup.SignupResource.Signup;
 import io.penstock.controlplane.signup.SignupResource.SignupRequest;
-import io.penstock.controlplane.signup.SignupResource.SignupVerified;
 import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.web.Background;
 import io.penstock.controlplane.web.ErrorCode;
@@ -13,8 +12,6 @@ import io.penstock.controlplane.web.ProblemException;
 import io.penstock.controlplane.web.Secrets;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.time.Clock;
 import java.time.Duration;
@@ -168,7 +165,7 @@ public class Signups {
     /** What a try of a code led to. The count of tries must be kept, so a wrong code is a value and not an exception. */
     private record Tried(SignupEntity row, int triesLeft, boolean ended) {}
 
-    SignupVerified verifyCode(String id, String given, String password) {
+    String verifyCode(String id, String given, String password) {
         String code = given.replaceAll("[\\s-]", "");
         Tried tried = tenancy.anonymous(() -> {
             SignupEntity row = signups.locked(id).orElseThrow(ProblemException::notFound);
@@ -201,7 +198,7 @@ public class Signups {
         return finish(tried.row(), password);
     }
 
-    SignupVerified verifyLink(String token, String password) {
+    String verifyLink(String token, String password) {
         SignupEntity row = tenancy.anonymous(() -> {
             SignupEntity found =
                     signups.lockedByLink(secrets.mac("signup-link", token)).orElseThrow(ProblemException::notFound);
@@ -219,8 +216,9 @@ public class Signups {
     /**
      * Who has the mail chooses the password, here and not before: whoever filled in the form with somebody else's address is left with
      * nothing. The password and the user come first, so that the code still works when one of them is refused.
+     * Returns the confirmed address.
      */
-    private SignupVerified finish(SignupEntity row, String password) {
+    private String finish(SignupEntity row, String password) {
         directory.replacePassword(row.directoryId, password);
         directory.markVerified(row.directoryId);
         persons.cameBack(row.directoryId);
@@ -228,8 +226,7 @@ public class Signups {
             signups.locked(row.id).orElseThrow().state(SignupState.VERIFIED);
             return null;
         });
-        return new SignupVerified(
-                "/auth/login?redirect=/&login_hint=" + URLEncoder.encode(row.email, StandardCharsets.UTF_8));
+        return row.email;
     }
 
     Signup resend(String id) {

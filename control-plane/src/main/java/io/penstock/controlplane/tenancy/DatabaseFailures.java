@@ -19,6 +19,15 @@ final class DatabaseFailures {
     /** Connection lost, no resources, shut down or starting: nothing is wrong with the call. */
     private static final Set<String> AWAY = Set.of("08", "53", "57");
 
+    /** The role's `lock_timeout` has passed. */
+    private static final String LOCK_TIMEOUT = "55P03";
+
+    /** PostgreSQL's text and JSON types cannot hold U+0000. */
+    private static final Set<String> NUL_IN_TEXT = Set.of("22021", "22P05");
+
+    /** A text, number, time or index entry is too large for its column. */
+    private static final Set<String> TOO_LARGE = Set.of("22001", "22003", "22008", "54000");
+
     private DatabaseFailures() {}
 
     /** Whether the transaction was undone only because of what others did at the same moment. */
@@ -34,6 +43,12 @@ final class DatabaseFailures {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof ProblemException problem) {
                 return problem;
+            }
+            // The pool reports that it has no connection to give without an SQL state.
+            if (cause instanceof SQLException sql
+                    && sql.getSQLState() == null
+                    && sql(failure).isEmpty()) {
+                return busy();
             }
             if (cause instanceof OptimisticLockException) {
                 return ProblemException.of(
@@ -57,12 +72,23 @@ final class DatabaseFailures {
             return Optional.of(
                     ProblemException.of(ErrorCode.HAS_DEPENDENTS, "Something still depends on it. Delete that first."));
         }
-        if (UNDONE.contains(state) || (state.length() == 5 && AWAY.contains(state.substring(0, 2)))) {
+        if (NUL_IN_TEXT.contains(state)) {
             return Optional.of(ProblemException.of(
-                            ErrorCode.UNAVAILABLE, "The database is busy or away. Repeat the call in a moment.")
-                    .header(HttpHeaders.RETRY_AFTER, "1"));
+                    ErrorCode.VALIDATION_FAILED, "A value holds the NUL character (U+0000). Remove it."));
         }
-        return Optional.empty();
+        if (TOO_LARGE.contains(state)) {
+            return Optional.of(
+                    ProblemException.of(
+                            ErrorCode.VALIDATION_FAILED,
+                            "A value is too large to store: names have at most 2,000 bytes, numbers 64 bits, years four digits."));
+        }
+        boolean away = state.length() == 5 && AWAY.contains(state.substring(0, 2));
+        return away || UNDONE.contains(state) || LOCK_TIMEOUT.equals(state) ? Optional.of(busy()) : Optional.empty();
+    }
+
+    private static ProblemException busy() {
+        return ProblemException.of(ErrorCode.UNAVAILABLE, "The database is busy or away. Repeat the call in a moment.")
+                .header(HttpHeaders.RETRY_AFTER, "1");
     }
 
     private static Optional<SQLException> sql(Throwable failure) {

@@ -62,6 +62,7 @@ public class ApiGate {
                 requireOwnOrigin();
             }
             limits.anonymous(request.ip(), changes);
+            RequestBounds.readChunkedBody(context, routing);
             return;
         }
         String authorization = request.header("Authorization");
@@ -69,6 +70,7 @@ public class ApiGate {
         request.principal(who);
         limits.principal(who, RateLimits.Kind.of(request.method(), request.path()), routing);
         authorize(operation, who);
+        RequestBounds.readChunkedBody(context, routing);
     }
 
     private Principal session(boolean changes) {

@@ -1,6 +1,8 @@
 package io.penstock.controlplane.web;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.exc.InputCoercionException;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
 import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -37,8 +39,13 @@ public class Bodies {
             throw ProblemException.invalidField(
                     ErrorCode.UNKNOWN_FIELD, field(unknown), "known", "there is no such field; see /v1/openapi.json");
         } catch (JsonMappingException mapping) {
-            throw ProblemException.invalidField(
-                    ErrorCode.INVALID_REQUEST, field(mapping), "type", "the value has the wrong type");
+            if (mapping.getCause() instanceof StreamConstraintsException bound) {
+                throw syntax(bound);
+            }
+            String reason = mapping.getCause() instanceof InputCoercionException range
+                    ? "the number does not fit " + (range.getTargetType() == int.class ? 32 : 64) + " bits"
+                    : "the value has the wrong type";
+            throw ProblemException.invalidField(ErrorCode.INVALID_REQUEST, field(mapping), "type", reason);
         } catch (IOException syntax) {
             throw syntax(syntax);
         }
@@ -94,6 +101,13 @@ public class Bodies {
     }
 
     private static ProblemException syntax(IOException cause) {
+        if (cause instanceof StreamConstraintsException) {
+            return ProblemException.of(
+                    ErrorCode.INVALID_REQUEST,
+                    "A body nests at most %d levels deep, a number has at most %d digits and a field's name %d characters."
+                            .formatted(
+                                    JsonSettings.MAX_DEPTH, JsonSettings.MAX_DIGITS, JsonSettings.MAX_NAME_CHARACTERS));
+        }
         String where = cause instanceof JsonProcessingException at && at.getLocation() != null
                 ? " near line " + at.getLocation().getLineNr() + ", column "
                         + at.getLocation().getColumnNr()

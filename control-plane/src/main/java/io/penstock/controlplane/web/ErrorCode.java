@@ -54,6 +54,10 @@ public enum ErrorCode {
     VERSION_MISMATCH(412, "It was changed since you read it"),
     /** The body is too large. */
     PAYLOAD_TOO_LARGE(413, "The body is too large"),
+    /** The path and query are too long. */
+    URI_TOO_LONG(414, "The address is too long"),
+    /** The request's headers are too large. */
+    HEADERS_TOO_LARGE(431, "The headers are too large"),
     /** The body's type is not JSON. */
     UNSUPPORTED_MEDIA_TYPE(415, "The body must be JSON"),
     /** A field's value is not allowed. */

@@ -21,6 +21,10 @@ import java.time.format.DateTimeFormatter;
 /** JSON of the API: snake_case, times in UTC with milliseconds, unknown fields and deep nesting refused. */
 @Singleton
 public class JsonSettings implements ObjectMapperCustomizer {
+    static final int MAX_DEPTH = 32;
+    static final int MAX_DIGITS = 1000;
+    static final int MAX_NAME_CHARACTERS = 50_000;
+
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'").withZone(ZoneOffset.UTC);
 
@@ -31,8 +35,11 @@ public class JsonSettings implements ObjectMapperCustomizer {
         mapper.configure(DeserializationFeature.FAIL_ON_TRAILING_TOKENS, true);
         mapper.configure(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS, false);
         mapper.getFactory()
-                .setStreamReadConstraints(
-                        StreamReadConstraints.builder().maxNestingDepth(32).build());
+                .setStreamReadConstraints(StreamReadConstraints.builder()
+                        .maxNestingDepth(MAX_DEPTH)
+                        .maxNumberLength(MAX_DIGITS)
+                        .maxNameLength(MAX_NAME_CHARACTERS)
+                        .build());
         mapper.registerModule(new SimpleModule().addSerializer(Instant.class, new Millis()));
     }
 

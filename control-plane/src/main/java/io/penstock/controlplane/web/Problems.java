@@ -9,10 +9,12 @@ import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.Response;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.eclipse.microprofile.faulttolerance.exceptions.BulkheadException;
 import org.eclipse.microprofile.faulttolerance.exceptions.CircuitBreakerOpenException;
 import org.eclipse.microprofile.faulttolerance.exceptions.TimeoutException;
 import org.jboss.logging.Logger;
+import org.jboss.resteasy.reactive.ClientWebApplicationException;
 import org.jboss.resteasy.reactive.server.ServerExceptionMapper;
 
 /** Turns everything that can go wrong into problem+json. Nothing of the inside (stack, SQL, host) gets out. */
@@ -71,7 +73,9 @@ public class Problems {
 
     @ServerExceptionMapper({UnauthorizedException.class, AuthenticationFailedException.class})
     public Response unauthenticated(RuntimeException cause) {
-        return problem(ProblemException.of(ErrorCode.UNAUTHENTICATED, "There is no session, or it has ended."));
+        return problem(Outages.of(cause)
+                .orElseGet(
+                        () -> ProblemException.of(ErrorCode.UNAUTHENTICATED, "There is no session, or it has ended.")));
     }
 
     @ServerExceptionMapper
@@ -82,14 +86,15 @@ public class Problems {
     @ServerExceptionMapper({CircuitBreakerOpenException.class, TimeoutException.class, BulkheadException.class})
     public Response unavailable(RuntimeException cause) {
         LOG.warnf("%s: %s", request.requestId(), cause.toString());
-        return problem(ProblemException.of(
-                        ErrorCode.UNAVAILABLE,
-                        "A part that this call needs does not answer now. Try again in a moment.")
-                .header(HttpHeaders.RETRY_AFTER, "5"));
+        return problem(Outages.unavailable());
     }
 
     @ServerExceptionMapper
     public Response webApplication(WebApplicationException cause) {
+        if (cause instanceof ClientWebApplicationException) {
+            // The status is another service's answer to us, not ours to the caller.
+            return unexpected(cause);
+        }
         int status = cause.getResponse().getStatus();
         return problem(
                 switch (status) {
@@ -99,7 +104,7 @@ public class Problems {
                     case 405 ->
                         ProblemException.of(ErrorCode.METHOD_NOT_ALLOWED, "See /v1/openapi.json for the methods.");
                     case 406 -> ProblemException.of(ErrorCode.NOT_ACCEPTABLE, "Accept application/json.");
-                    case 413 -> ProblemException.of(ErrorCode.PAYLOAD_TOO_LARGE, "A body has at most 1 MB.");
+                    case 413 -> RequestBounds.bodyTooLarge();
                     case 415 ->
                         ProblemException.of(
                                 ErrorCode.UNSUPPORTED_MEDIA_TYPE,
@@ -117,7 +122,17 @@ public class Problems {
     }
 
     private ProblemException internal(Throwable cause) {
-        LOG.errorf(cause, "%s: %s", request.requestId(), request.path());
+        return explained(cause, request.requestId(), request.path());
+    }
+
+    /** Logs a failure that no code expected, and answers 503 for an outage and 500 for anything else. */
+    static ProblemException explained(Throwable cause, String requestId, String path) {
+        Optional<ProblemException> outage = Outages.of(cause);
+        if (outage.isPresent()) {
+            LOG.warnf("%s: %s: %s", requestId, path, cause.toString());
+            return outage.get();
+        }
+        LOG.errorf(cause, "%s: %s", requestId, path);
         return ProblemException.of(
                 ErrorCode.INTERNAL, "The request id helps us to find what happened. Nothing of yours is at fault.");
     }

@@ -83,6 +83,13 @@ public final class ApiClient {
     }
 
     public Answer call(String method, String path, Object body, Map<String, String> headers) {
+        Answer answer = unchecked(method, path, body, headers);
+        hold(method, path, answer);
+        return answer;
+    }
+
+    /** As {@link #call}, without holding the answer against the document. */
+    public Answer unchecked(String method, String path, Object body, Map<String, String> headers) {
         HttpRequest.Builder request = HttpRequest.newBuilder(base.resolve(escaped(path)))
                 .timeout(Duration.ofSeconds(90))
                 .method(
@@ -105,9 +112,7 @@ public final class ApiClient {
         try {
             HttpResponse<String> raw = HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
             JsonNode parsed = raw.body().isEmpty() ? null : JSON.readTree(raw.body());
-            Answer answer = new Answer(raw.statusCode(), parsed, raw);
-            hold(method, path, answer);
-            return answer;
+            return new Answer(raw.statusCode(), parsed, raw);
         } catch (IOException failed) {
             throw new UncheckedIOException(method + " " + path, failed);
         } catch (InterruptedException interrupted) {

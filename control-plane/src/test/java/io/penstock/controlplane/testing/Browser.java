@@ -60,6 +60,14 @@ public final class Browser {
                 .build());
     }
 
+    public Page postJson(String path, Map<String, ?> body) {
+        return follow(HttpRequest.newBuilder(base.resolve(path))
+                .header("Origin", base.getScheme() + "://" + base.getAuthority())
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(JSON.valueToTree(body).toString()))
+                .build());
+    }
+
     /** Fills in the identity provider's form. */
     public Page submit(Page form, String email, String password) {
         Matcher action = FORM.matcher(form.text());

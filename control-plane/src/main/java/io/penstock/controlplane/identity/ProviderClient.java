@@ -1,0 +1,56 @@
+package io.penstock.controlplane.identity;
+
+import jakarta.inject.Singleton;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Map;
+import org.eclipse.microprofile.config.inject.ConfigProperty;
+
+/** Posts forms to the identity provider's OpenID Connect endpoints as the console's client. Thread-safe. */
+@Singleton
+class ProviderClient {
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+    /** Checking a password is slow on purpose. */
+    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(15);
+
+    private final HttpClient http =
+            HttpClient.newBuilder().connectTimeout(CONNECT_TIMEOUT).build();
+    private final String serverUrl;
+    private final String credentials;
+
+    ProviderClient(
+            @ConfigProperty(name = "quarkus.oidc.auth-server-url") String serverUrl,
+            @ConfigProperty(name = "quarkus.oidc.client-id") String clientId,
+            @ConfigProperty(name = "quarkus.oidc.credentials.secret") String clientSecret) {
+        this.serverUrl = serverUrl;
+        this.credentials = "client_id=" + encode(clientId) + "&client_secret=" + encode(clientSecret);
+    }
+
+    HttpResponse<String> post(String endpoint, Map<String, String> fields) throws IOException {
+        StringBuilder form = new StringBuilder(credentials);
+        fields.forEach(
+                (name, value) -> form.append('&').append(name).append('=').append(encode(value)));
+        HttpRequest request = HttpRequest.newBuilder(URI.create(serverUrl + "/protocol/openid-connect/" + endpoint))
+                .timeout(ANSWER_TIMEOUT)
+                .header("Content-Type", "application/x-www-form-urlencoded")
+                .POST(HttpRequest.BodyPublishers.ofString(form.toString()))
+                .build();
+        try {
+            return http.send(request, HttpResponse.BodyHandlers.ofString());
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while waiting for the identity provider");
+        }
+    }
+
+    private static String encode(String value) {
+        return URLEncoder.encode(value, StandardCharsets.UTF_8);
+    }
+}

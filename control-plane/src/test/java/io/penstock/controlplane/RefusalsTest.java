@@ -1,0 +1,120 @@
+package io.penstock.controlplane;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.controlplane.testing.ApiClient;
+import io.penstock.controlplane.testing.ApiClient.Answer;
+import io.penstock.controlplane.testing.PostgresResource;
+import io.penstock.controlplane.testing.QuickProfile;
+import io.penstock.controlplane.testing.Tenant;
+import io.quarkus.test.junit.QuarkusTest;
+import io.quarkus.test.junit.TestProfile;
+import java.io.ByteArrayInputStream;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.Statement;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Every refusal is problem+json and names its cause or bound. */
+@QuarkusTest
+@TestProfile(QuickProfile.class)
+class RefusalsTest extends ApiTest {
+    @Test
+    void nulIsNamed() {
+        Tenant tenant = Tenant.signedUp(base, "nul");
+        String org = "/v1/orgs/" + tenant.org();
+        assertThat(List.of(
+                        tenant.api().post(org + "/projects", Map.of("name", "p", "description", "a\0")),
+                        tenant.api().get(org + "/audit-events?filter[action]=\0"),
+                        tenant.api().get(org + "/projects?filter[name]=\0")))
+                .allSatisfy(answer -> {
+                    assertThat(answer.status()).isEqualTo(422);
+                    assertThat(answer.text("detail")).contains("NUL");
+                });
+    }
+
+    @Test
+    void oversizeRequestsNameTheirBound() {
+        Tenant tenant = Tenant.signedUp(base, "bounds");
+        String projects = "/v1/orgs/" + tenant.org() + "/projects";
+
+        Answer body = tenant.api().post(projects, Map.of("description", "x".repeat(1_500_000)));
+        Answer address = tenant.api().get(projects + "?filter[name]=" + "x".repeat(9000));
+        Answer headers = tenant.api().call("GET", projects, null, Map.of("X-Large", "x".repeat(20_000)));
+
+        assertThat(body.code()).isEqualTo("payload_too_large");
+        assertThat(body.text("params.max_bytes")).isEqualTo("1048576");
+        assertThat(address.code()).isEqualTo("uri_too_long");
+        assertThat(address.text("detail")).contains("8,192");
+        assertThat(headers.code()).isEqualTo("headers_too_large");
+        assertThat(headers.text("request_id")).isEqualTo(headers.header("X-Request-Id"));
+    }
+
+    @Test
+    void chunkedBodyHasTheSameBound() throws Exception {
+        assertThat(chunkedReset("{\"email\":\"chunked@tenants.test\"}").statusCode())
+                .isEqualTo(202);
+        HttpResponse<String> refused = chunkedReset(" ".repeat(1024 * 1024 + 1));
+        assertThat(refused.statusCode()).isEqualTo(413);
+        assertThat(refused.body()).contains("payload_too_large");
+    }
+
+    @Test
+    void validJsonBeyondABoundNamesIt() {
+        Tenant tenant = Tenant.signedUp(base, "json");
+        String streams = tenant.accountPath() + "/streams";
+        for (String body : List.of(
+                "{\"metadata\":" + "[".repeat(900) + "]".repeat(900) + "}",
+                "{\"max_bytes\":" + "9".repeat(5000) + "}")) {
+            Answer answer = tenant.api().post(streams, body);
+            assertThat(answer.code()).isEqualTo("invalid_request");
+            assertThat(answer.text("detail")).contains("32 levels").contains("1000 digits");
+        }
+    }
+
+    @Test
+    void lockTimeoutMayBeRetried() throws Exception {
+        Tenant tenant = Tenant.signedUp(base, "locked");
+        String projects = "/v1/orgs/" + tenant.org() + "/projects";
+        try (Connection other = PostgresResource.connect(PostgresResource.APP);
+                Statement lock = other.createStatement()) {
+            lock.execute("select pg_advisory_lock(hashtextextended('audit:" + tenant.org() + "', 0))");
+
+            Answer answer = tenant.api().post(projects, Map.of("name", "p"));
+
+            assertThat(answer.code()).isEqualTo("unavailable");
+            assertThat(answer.text("retryable")).isEqualTo("true");
+        }
+        assertThat(tenant.api().post(projects, Map.of("name", "p")).status()).isEqualTo(201);
+    }
+
+    @Test
+    void emptyAddressIsRefusedAndOuterSpacesAreDropped() {
+        ApiClient nobody = new ApiClient(base);
+        for (String path : List.of("/v1/password-reset", "/v1/signup")) {
+            assertThat(nobody.post(path, Map.of("email", "")).code()).isEqualTo("validation_failed");
+            assertThat(nobody.post(path, Map.of("email", " ")).code()).isEqualTo("validation_failed");
+            assertThat(nobody.post(path, Map.of("email", " spaced@tenants.test "))
+                            .text("email"))
+                    .isEqualTo("spaced@tenants.test");
+        }
+    }
+
+    private HttpResponse<String> chunkedReset(String body) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(base.resolve("/v1/password-reset"))
+                .header("Origin", ApiClient.ORIGIN)
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofInputStream(
+                        () -> new ByteArrayInputStream(body.getBytes(StandardCharsets.UTF_8))))
+                .build();
+        try (HttpClient http =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            return http.send(request, HttpResponse.BodyHandlers.ofString());
+        }
+    }
+}
