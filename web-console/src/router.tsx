@@ -28,7 +28,14 @@ const root = createRootRoute({
 const home = createRoute({
   getParentRoute: () => root,
   path: '/',
+  validateSearch: (search: Record<string, unknown>): { org?: string } => (typeof search.org === 'string' ? { org: search.org } : {}),
   component: lazyRouteComponent(() => import('./pages/HomePage'), 'HomePage'),
+});
+
+const newOrganisation = createRoute({
+  getParentRoute: () => root,
+  path: '/new-organisation',
+  component: lazyRouteComponent(() => import('./pages/NewOrganisationPage'), 'NewOrganisationPage'),
 });
 
 const signup = createRoute({
@@ -312,6 +319,7 @@ const audit = createRoute({
 
 const routeTree = root.addChildren([
   home,
+  newOrganisation,
   signup,
   verify,
   invitation,

@@ -80,6 +80,7 @@ export class SharingRoutes {
       share_id: 'shr_offer',
       account_id: IDS.account,
       exporter_account_id: null,
+      exporter_name: 'Harbour Customs, default',
       exporter_public_key: 'ACQ2TZCL7LQNP4G6WEWPN5K6CXVDWQR4FDNQ5B4QPZ3CTB4XKJ7N6YEA',
       name: 'tolls',
       subject: 'tolls.eu.*',

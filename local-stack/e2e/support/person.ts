@@ -13,7 +13,7 @@ export function person(name: string): Person {
   return { email: `${name}-${unique}@example.com`, password: `correct horse ${unique}`, organisation: `${name} ${unique}` };
 }
 
-/** Signs up, confirms the address by code or by link, signs in, and waits until the account is there. Answers its id. */
+/** Signs up, confirms the address by code or by link, and waits until the account is there. Answers its id. */
 export async function signUp(page: Page, who: Person, way: 'code' | 'link'): Promise<string> {
   await page.goto(`${addresses().console}/signup`);
   await page.getByLabel('Work e-mail').fill(who.email);
@@ -29,7 +29,7 @@ export async function signUp(page: Page, who: Person, way: 'code' | 'link'): Pro
     await page.getByLabel('Password', { exact: true }).fill(who.password);
     await page.getByRole('button', { name: 'Confirm my address' }).click();
   }
-  return signIn(page, who);
+  return landedIn(page);
 }
 
 /** Fills in the identity provider's page, which the console leads to. */
@@ -40,6 +40,11 @@ export async function signIn(page: Page, who: Person): Promise<string> {
   if (await name.isEditable().catch(() => false)) await name.fill(who.email);
   await password.fill(who.password);
   await page.locator('button[type=submit], input[type=submit]').first().click();
+  return landedIn(page);
+}
+
+/** The account that the console opens by itself. */
+export async function landedIn(page: Page): Promise<string> {
   await page.waitForURL(/\/accounts\/acct_[^/]+/, { timeout: 90_000 });
   const account = /\/accounts\/(acct_[^/?]+)/.exec(page.url())?.[1];
   if (!account) throw new Error(`no account in ${page.url()}`);

@@ -1,4 +1,5 @@
 import { invitationTo } from '../support/mail.ts';
+import { landedIn } from '../support/person.ts';
 import { addresses } from '../support/stack.ts';
 import { confirmByName, expect, test } from '../support/tenants.ts';
 
@@ -20,7 +21,7 @@ test('a member is invited, joins, changes role and is removed', async ({ owner, 
   await expect(theirs.getByRole('heading', { name: `Join ${owner.who.organisation}` })).toBeVisible();
   expect(theirs.url()).not.toContain('token');
   await theirs.getByRole('button', { name: /^Join/ }).click();
-  await theirs.waitForURL(/\/accounts\/acct_/);
+  expect(await landedIn(theirs)).toBe(owner.account);
   await theirs.goto(owner.url('/streams'));
   await expect(theirs.getByRole('heading', { name: 'Streams', exact: true })).toBeVisible();
   await expect(theirs.getByRole('button', { name: 'Create stream' }).first()).toHaveAttribute('aria-disabled', 'true');

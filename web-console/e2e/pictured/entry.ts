@@ -30,6 +30,7 @@ export const ENTRY: readonly Shot[] = [
     await page.getByRole('button', { name: 'Create HELLO for me' }).waitFor();
   } },
   { name: 'invitation', path: '/invitation#token=a-token-from-the-mail', state: 'signed-out' },
+  { name: 'new-organisation', path: '/new-organisation' },
   { name: 'not-found', path: '/nowhere' },
   { name: 'verify-wrong', path: '/signup', state: 'signed-out', act: async (page) => {
     await page.getByLabel('Work e-mail').fill('ines@meridian-freight.example');

@@ -1,6 +1,6 @@
 import { Popover } from '@mantine/core';
 import { IconSelector } from '@tabler/icons-react';
-import { useNavigate } from '@tanstack/react-router';
+import { Link, useNavigate } from '@tanstack/react-router';
 import { useId, useMemo, useState } from 'react';
 import { useTree } from '../api/queries';
 import { useHere } from './here';
@@ -51,10 +51,10 @@ export function AccountSwitcher() {
           type="button"
           className="account-button"
           data-account-switcher
-          aria-label={`Switch account. Current: ${here.account.name}, ${here.org.name}, ${here.project.name}`}
+          aria-label={`${here.account.name} ${here.org.name}, ${here.project.name}. Switch account`}
           onClick={() => setOpened(!opened)}
         >
-          <b className="cut">{here.account.name}</b>
+          <b className="cut">{here.account.name}</b>{' '}
           <small className="cut">
             {here.org.name}, {here.project.name}
           </small>
@@ -86,6 +86,9 @@ export function AccountSwitcher() {
           ))}
           {groups.length === 0 ? <p className="menu-label small ink2">No account matches {query}.</p> : null}
         </div>
+        <Link to="/new-organisation" className="menu-item">
+          Start an organisation
+        </Link>
       </Popover.Dropdown>
     </Popover>
   );

@@ -3,6 +3,7 @@ import { useEffect, useState } from 'react';
 import { ApiError, asApiError } from '../api/error';
 import { useMe, useTree } from '../api/queries';
 import { useContact } from '../api/query-client';
+import { setPrefs } from '../lib/prefs';
 import { Button } from '../ui/Button';
 import { ErrorPanel } from '../ui/ErrorPanel';
 import { Brand } from '../ui/Page';
@@ -30,6 +31,10 @@ export function AppFrame() {
   }, [noSession]);
 
   const found = tree.data?.find((entry) => entry.account.id === account);
+  const opened = found?.account.id;
+  useEffect(() => {
+    if (opened) setPrefs({ account: opened });
+  }, [opened]);
   const failure = me.error ?? tree.error;
 
   if (!me.data || !found) {

@@ -99,7 +99,7 @@ function Person() {
   return (
     <Menu {...menuLook} position="bottom-end">
       <Menu.Target>
-        <Button look="ghost" square className="person" aria-label={`Your account, ${me.user.name || me.user.email}`}>
+        <Button look="ghost" square className="person" aria-label={`${initials}. Your account, ${me.user.name || me.user.email}`}>
           {initials}
         </Button>
       </Menu.Target>
@@ -148,9 +148,9 @@ export function Header({ onPalette, onDrawer }: { onPalette: () => void; onDrawe
       >
         {zone === 'utc' ? 'UTC' : 'Local'}
       </Button>
-      <button type="button" className="palette-field" aria-label="Open command palette, Control K" onClick={onPalette}>
+      <button type="button" className="palette-field" aria-label="Go to or run Ctrl K. Open command palette" onClick={onPalette}>
         <IconSearch size={15} stroke={1.6} aria-hidden="true" />
-        <span>Go to or run</span>
+        <span>Go to or run</span>{' '}
         <kbd>Ctrl K</kbd>
       </button>
       <Person />

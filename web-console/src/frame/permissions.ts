@@ -17,3 +17,10 @@ export function useDenied(permission: Permission): string | null {
   const principal = usePrincipal();
   return denied(principal.data, here.org.id, here.project.id, permission);
 }
+
+/** For a part of a page that is left out without the permission. False until the permissions are known. */
+export function useAllowedInOrganization(permission: Permission): boolean {
+  const { org } = useHere();
+  const found = usePrincipal().data?.organizations.find((entry) => entry.id === org.id);
+  return found?.permissions.includes(permission) ?? false;
+}

@@ -1,17 +1,19 @@
 import { useSyncExternalStore } from 'react';
 import type { Zone } from './format';
 
-/** Choices a person made in this browser. No secret and nothing of the account goes in here. */
+/** Choices a person made in this browser. No secret and no data of an account goes in here. */
 export interface Prefs {
   zone: Zone;
   /** Seconds between two reads of live values; 0 is off. */
   refreshSeconds: 0 | 5 | 30;
   /** Single-key shortcuts in tables. */
   keys: boolean;
+  /** The id of the account that was open last; `/` opens it again. */
+  account: string | null;
 }
 
 const KEY = 'penstock-prefs';
-const DEFAULTS: Prefs = { zone: 'utc', refreshSeconds: 5, keys: true };
+const DEFAULTS: Prefs = { zone: 'utc', refreshSeconds: 5, keys: true, account: null };
 
 function read(): Prefs {
   try {
@@ -21,6 +23,7 @@ function read(): Prefs {
       zone: found.zone === 'local' ? 'local' : 'utc',
       refreshSeconds: found.refreshSeconds === 0 || found.refreshSeconds === 30 ? found.refreshSeconds : 5,
       keys: found.keys !== false,
+      account: typeof found.account === 'string' ? found.account : null,
     };
   } catch {
     return DEFAULTS;

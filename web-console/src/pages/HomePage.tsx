@@ -1,13 +1,15 @@
 import { useQuery } from '../api/use-query';
-import { Navigate } from '@tanstack/react-router';
+import { Navigate, useSearch } from '@tanstack/react-router';
 import { ApiError, asApiError } from '../api/error';
-import { meQuery, useOnboarding } from '../api/queries';
+import { meQuery, treeQuery, useOnboarding } from '../api/queries';
 import type { Bootstrap } from '../api/types';
 import { nextStep } from '../lib/onboarding';
+import { usePrefs } from '../lib/prefs';
 import { ErrorPanel } from '../ui/ErrorPanel';
 import { Brand } from '../ui/Page';
 import { StateMark, type State } from '../ui/StateMark';
 import { Loading } from '../ui/states';
+import { NewOrganisationForm } from './NewOrganisationPage';
 
 const STEP_WORDS: Record<string, string> = {
   organization: 'Organisation',
@@ -62,6 +64,25 @@ function ToAccount({ account }: { account: string }) {
   return <Navigate to={fresh ? '/accounts/$account/get-started' : '/accounts/$account'} params={{ account }} replace />;
 }
 
+/** Opens an account of the organisation asked for, else the one opened last, else the person's own, else any. */
+function ChooseAccount({ own, member }: { own: string | null; member: boolean }) {
+  const { org } = useSearch({ from: '/' });
+  const last = usePrefs().account;
+  const tree = useQuery({ ...treeQuery, staleTime: 0 });
+  if (tree.error) return <ErrorPanel what="Your accounts could not be read" error={asApiError(tree.error)} onRetry={() => void tree.refetch()} />;
+  if (!tree.data || !tree.isFetchedAfterMount) return <Loading what="your account" rows={3} />;
+  const all = tree.data;
+  const chosen = all.find((entry) => entry.org.id === org) ?? all.find((entry) => entry.account.id === last) ?? all.find((entry) => entry.account.id === own) ?? all[0];
+  if (chosen) return <ToAccount account={chosen.account.id} />;
+  return (
+    <div className="stack">
+      <h1 className="h2">{member ? 'There is no account that you can open' : 'You are in no organisation'}</h1>
+      <p className="ink2">{member ? 'An owner can make one or give you a role in one.' : 'Ask a colleague for an invitation.'} Or start an organisation of your own.</p>
+      <NewOrganisationForm />
+    </div>
+  );
+}
+
 export function HomePage() {
   const me = useQuery({
     ...meQuery,
@@ -77,8 +98,8 @@ export function HomePage() {
           <Brand />
         </p>
         {bootstrap ? (
-          bootstrap.state === 'ready' && bootstrap.account_id ? (
-            <ToAccount account={bootstrap.account_id} />
+          bootstrap.state === 'ready' ? (
+            <ChooseAccount own={bootstrap.account_id ?? null} member={Boolean(me.data?.organizations.length)} />
           ) : (
             <SettingUp bootstrap={bootstrap} />
           )

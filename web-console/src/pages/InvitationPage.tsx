@@ -1,4 +1,3 @@
-import { useQueryClient } from '@tanstack/react-query';
 import { useQuery } from '../api/use-query';
 import { useEffect, useState } from 'react';
 import { api, body } from '../api/client';
@@ -12,6 +11,7 @@ import { AuthFrame } from '../ui/AuthFrame';
 import { Button } from '../ui/Button';
 import { ErrorLine, ErrorPanel } from '../ui/ErrorPanel';
 import { Loading } from '../ui/states';
+import { JoinWithPassword } from './JoinWithPassword';
 
 /** The link of an invitation. The token comes behind the #, which no server sees, and leaves the address at once. */
 export function InvitationPage() {
@@ -19,7 +19,6 @@ export function InvitationPage() {
   useEffect(() => {
     if (window.location.hash) window.history.replaceState(window.history.state, '', window.location.pathname);
   }, []);
-  const client = useQueryClient();
   const { zone } = usePrefs();
   const me = useMe();
   const call = useCall();
@@ -39,14 +38,11 @@ export function InvitationPage() {
     return () => window.removeEventListener('focus', again);
   }, [me]);
 
-  const accept = async () => {
-    const done = await call.run(async () => {
-      await api.POST('/v1/invitations/accept', { body: { token } });
+  const accept = () =>
+    call.run(async () => {
+      const joined = body(await api.POST('/v1/invitations/accept', { body: { token } }));
+      window.location.assign(`/?org=${encodeURIComponent(joined.organization_id)}`);
     });
-    if (!done) return;
-    await client.invalidateQueries();
-    window.location.assign('/');
-  };
 
   const other = me.data && preview.data && me.data.user.email.toLowerCase() !== preview.data.email.toLowerCase();
   return (
@@ -71,17 +67,7 @@ export function InvitationPage() {
           </p>
           <p className="small ink3">Good until {dateTime(preview.data.expires_at, zone)}.</p>
           {signedOut ? (
-            <>
-              <p>Sign in, or sign up, with that address first. It opens in another tab; come back here then.</p>
-              <div className="line wrap">
-                <a className="btn primary large" href="/auth/login?redirect=%2F" target="_blank" rel="noopener">
-                  Sign in
-                </a>
-                <a className="btn large" href="/signup" target="_blank" rel="noopener">
-                  Sign up
-                </a>
-              </div>
-            </>
+            <JoinWithPassword token={token} email={preview.data.email} organisation={preview.data.organization_name} />
           ) : (
             <>
               {other ? <p className="error-line">You are signed in as {me.data?.user.email}. Only {preview.data.email} can accept: sign in with that address.</p> : null}

@@ -12,6 +12,7 @@ import { leaderless } from '../lib/quorum';
 import { consumerFinding } from '../lib/stream-words';
 import { useNow } from '../lib/use-now';
 import { useRates } from '../lib/use-rates';
+import { useAllowedInOrganization } from '../frame/permissions';
 import { GuardedLink } from '../frame/GuardedLink';
 import { AuditTable } from '../ui/AuditTable';
 import { Command } from '../ui/Copy';
@@ -200,7 +201,8 @@ export function OverviewPage() {
   const now = useNow(5_000);
   const account = useAccount(id);
   const streams = useStreams(id);
-  const audit = useAudit(here.org.id, {});
+  const mayAudit = useAllowedInOrganization('audit:read');
+  const audit = useAudit(here.org.id, {}, mayAudit);
   const list = useMemo(() => streams.data?.data ?? [], [streams.data]);
   const led = useMemo(() => list.filter((stream) => !leaderless(stream.cluster)), [list]);
   const { lags, at: lagsAt } = useLags(id, led);
@@ -273,18 +275,20 @@ export function OverviewPage() {
       <div className="columns">
         <div>
           <NeedsLook id={id} account={data} streams={list} consumers={consumers} />
-          <Section
-            title="Latest changes"
-            end={
-              <Link to="/accounts/$account/audit" params={{ account: id }}>
-                Audit log
-              </Link>
-            }
-          >
-            {audit.isPending ? <Loading what="changes" columns={['Time', 'What', 'Who']} rows={3} /> : null}
-            {audit.error && !audit.data ? <ErrorPanel what="The changes could not be read" error={asApiError(audit.error)} onRetry={() => void audit.refetch()} /> : null}
-            {audit.data ? changes.length ? <AuditTable events={changes} caption="Latest changes" brief /> : <p className="ink2">Nothing changed yet.</p> : null}
-          </Section>
+          {mayAudit ? (
+            <Section
+              title="Latest changes"
+              end={
+                <Link to="/accounts/$account/audit" params={{ account: id }}>
+                  Audit log
+                </Link>
+              }
+            >
+              {audit.isPending ? <Loading what="changes" columns={['Time', 'What', 'Who']} rows={3} /> : null}
+              {audit.error && !audit.data ? <ErrorPanel what="The changes could not be read" error={asApiError(audit.error)} onRetry={() => void audit.refetch()} /> : null}
+              {audit.data ? changes.length ? <AuditTable events={changes} caption="Latest changes" brief /> : <p className="ink2">Nothing changed yet.</p> : null}
+            </Section>
+          ) : null}
         </div>
         <Section title="Closest to a limit">{data ? <Limits account={data} /> : null}</Section>
       </div>

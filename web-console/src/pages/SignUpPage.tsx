@@ -18,7 +18,7 @@ export function SignUpPage() {
     validateInputOnBlur: true,
     validate: {
       email: (value) =>
-        /^[^\s@]+@[^\s@]+\.[^\s@]+$/.test(value) || /^[^\s@]+@localhost$/.test(value)
+        /^[^\s@]+@[^\s@]+\.[^\s@]+$/.test(value.trim()) || /^[^\s@]+@localhost$/.test(value.trim())
           ? null
           : value === ''
             ? 'An e-mail address is needed; the code goes there.'

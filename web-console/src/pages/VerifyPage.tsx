@@ -61,7 +61,7 @@ function ByLink({ token }: { token: string }) {
     setBusy(true);
     setFailure(null);
     try {
-      goOn(body(await api.POST('/v1/signup/verify-link', { body: { token, password } })).login_url);
+      goOn(body(await api.POST('/v1/signup/verify-link', { body: { token, password, sign_in: true } })).login_url);
     } catch (error) {
       setFailure(asApiError(error));
       setBusy(false);
@@ -70,7 +70,7 @@ function ByLink({ token }: { token: string }) {
   return (
     <AuthFrame tab="Confirm your address" gateOpen={false}>
       <h1>Confirm your address</h1>
-      <p className="lead">Choose a password and the gate opens. You sign in with it on the next page.</p>
+      <p className="lead">Choose a password, and you are signed in.</p>
       <form
         className="stack"
         onSubmit={(event) => {
@@ -120,7 +120,7 @@ function ByCode({ signup }: { signup: Signup }) {
     setFailure(null);
     try {
       goOn(
-        body(await api.POST('/v1/signup/{signup}/verify', { params: { path: { signup: sent.signup_id } }, body: { code: digits, password } }))
+        body(await api.POST('/v1/signup/{signup}/verify', { params: { path: { signup: sent.signup_id } }, body: { code: digits, password, sign_in: true } }))
           .login_url,
       );
     } catch (error) {

@@ -1,31 +1,10 @@
 import type { AuditEvent, FieldChange } from '../api/types';
+import { auditWords } from '../lib/audit-words';
 import { configValue } from '../lib/config-words';
 import { dateTime, exactTime, fromNow } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
 import { useNow } from '../lib/use-now';
 import { StateMark } from './StateMark';
-
-const PAST: Record<string, string> = {
-  created: 'created',
-  updated: 'changed',
-  deleted: 'deleted',
-  purged: 'purged',
-  issued: 'issued',
-  revoked: 'revoked',
-};
-
-/** "stream.created" on "/v1/accounts/…/streams/ORDERS" becomes "Stream ORDERS created". */
-export function auditWords(event: AuditEvent): { what: string; name: string; did: string } {
-  const [kind = event.action, verb = ''] = event.action.split(/\.(?=[^.]*$)/);
-  const noun = kind.replace(/[._]/g, ' ').replace('organization', 'organisation').replace('signing key', 'signing-key').replace('kv ', 'KV ');
-  const name = decodeURIComponent(event.resource.split('/').filter(Boolean).at(-1) ?? '');
-  const given = event.details.user ?? event.details.name;
-  return {
-    what: noun.charAt(0).toUpperCase() + noun.slice(1),
-    name: typeof given === 'string' ? given : name,
-    did: PAST[verb] ?? verb.replace(/_/g, ' '),
-  };
-}
 
 /** "max_bytes 20 GB to 25 GB" of a change that was recorded field by field. */
 function auditChanges(event: AuditEvent): string {

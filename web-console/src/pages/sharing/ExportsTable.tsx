@@ -206,7 +206,8 @@ function OfferDialog({ entry, shares, onClose }: { entry: Export; shares: readon
   const refresh = useRefresh();
   const tree = useTree();
   const call = useCall();
-  const [to, setTo] = useState<'own' | 'other'>('own');
+  const alone = !(tree.data ?? []).some(({ account }) => account.id !== entry.account_id);
+  const [to, setTo] = useState<'own' | 'other'>(alone ? 'other' : 'own');
   const [target, setTarget] = useState('');
   const [key, setKey] = useState('');
   const [accept, setAccept] = useState(true);
@@ -258,7 +259,7 @@ function OfferDialog({ entry, shares, onClose }: { entry: Export; shares: readon
             mono
             value={target}
             onChange={setTarget}
-            options={[{ value: '', label: free.length ? 'Choose' : 'Every account has a share already' }, ...free.map(({ account, project }) => ({ value: account.id, label: `${account.name}, ${project.name}` }))]}
+            options={[{ value: '', label: free.length ? 'Choose' : alone ? 'You have no other account' : 'Every account has a share already' }, ...free.map(({ account, project }) => ({ value: account.id, label: `${account.name}, ${project.name}` }))]}
           />
           <CheckField checked={accept} onChange={setAccept} text="Accept at once in its name" />
         </>

@@ -60,12 +60,13 @@ export function OffersTable({ account, rows, blocked, onImport }: { account: str
                   <div className="two-lines">
                     <span className="resource">{offer.name}</span>
                     <span className="tiny ink3">{offer.description || (offer.type === 'stream' ? 'messages' : 'service')}</span>
+                    {offer.exporter_name ? <span className="tiny ink3 only-phone">from {offer.exporter_name}</span> : null}
                   </div>
                 </td>
                 <td>
                   <SubjectChip subject={offer.subject} short />
                 </td>
-                <td className="ink2 from-desk"><ShortKey text={offer.exporter_public_key} what={`public key of the account that offers ${offer.name}`}>{accountName(offer.exporter_account_id, offer.exporter_public_key, tree.data)}</ShortKey></td>
+                <td className="ink2 from-desk">{offer.exporter_name && !offer.exporter_account_id ? <div className="break">{offer.exporter_name}</div> : null}<ShortKey text={offer.exporter_public_key} what={`public key of the account that offers ${offer.name}`}>{accountName(offer.exporter_account_id, offer.exporter_public_key, tree.data)}</ShortKey></td>
                 <td>
                   <StateMark state={state}>{word}</StateMark>
                 </td>

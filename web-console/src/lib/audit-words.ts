@@ -1,0 +1,50 @@
+import type { AuditEvent } from '../api/types';
+
+/** An event as a sentence: kind, name and what happened. */
+export interface AuditWords {
+  what: string;
+  name: string;
+  did: string;
+}
+
+type Event = Pick<AuditEvent, 'action' | 'resource' | 'result' | 'details' | 'actor'>;
+
+function text(value: unknown): string | undefined {
+  return typeof value === 'string' && value !== '' ? value : undefined;
+}
+
+function lastSegment(resource: string): string {
+  const segment = resource.split('/').filter(Boolean).at(-1) ?? '';
+  try {
+    return decodeURIComponent(segment);
+  } catch {
+    // Older events hold names without escapes, and a name may contain a percent sign.
+    return segment;
+  }
+}
+
+/** Events hold the id of the person they concern, and newer ones the name too. */
+function personName(event: Event, id: string): string {
+  return text(event.details.principal_name) ?? (id === event.actor.id ? event.actor.name : id);
+}
+
+/** "stream.created" on "/v1/accounts/…/streams/ORDERS" becomes "Stream ORDERS created", or "not created" if it failed. */
+export function auditWords(event: Event): AuditWords {
+  const [kind = event.action, verb = ''] = event.action.split(/\.(?=[^.]*$)/);
+  const noun = kind
+    .replace(/[._]/g, ' ')
+    .replace('organization', 'organisation')
+    .replace('signing key', 'signing-key')
+    .replace('kv ', 'KV ');
+  const what = noun.charAt(0).toUpperCase() + noun.slice(1);
+  const past = verb === 'updated' ? 'changed' : verb.replace(/_/g, ' ');
+  const did = event.result === 'failure' ? `not ${past}` : past;
+  const { details } = event;
+  const last = lastSegment(event.resource);
+  if (kind === 'role') {
+    const holder = personName(event, text(details.principal_id) ?? last);
+    return { what, name: text(details.role) ?? last, did: `${did} ${verb === 'given' ? 'to' : 'from'} ${holder}` };
+  }
+  const name = text(details.user) ?? text(details.name) ?? text(details.email) ?? personName(event, last);
+  return { what, name, did };
+}
