@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /** Takes out of an answer what differs between two servers that behave the same: times, random names, versions. */
-final class Normaliser {
+public final class Normaliser {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Pattern TIME = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(\\.\\d+)?Z");
     private static final Pattern ACK_TIME =
@@ -24,7 +24,7 @@ final class Normaliser {
 
     private Normaliser() {}
 
-    static String normalise(String item) {
+    public static String normalise(String item) {
         int bar = item.indexOf('|');
         if (bar < 0) {
             return item;

@@ -45,17 +45,34 @@ public final class ClusterBodies {
         }
     }
 
+    /** The switch that a request may carry beside the fields of a configuration. */
+    private record Pedantic(@JsonProperty("pedantic") boolean pedantic) {}
+
     private ClusterBodies() {}
 
     /** A stream's configuration, which must carry the name of the subject. */
     public static StreamRequest stream(ApiCall call, String name, boolean strict) throws InvalidJsonException {
-        byte[] body = call.body().length == 0 ? new byte[] {'{', '}'} : call.body();
-        PedanticConfig.Split split = PedanticConfig.split(body);
-        StreamConfig config = JetStreamJson.read(split.rest(), StreamConfig.class, strict);
-        if (!config.name().equals(name)) {
+        return named(read(call, strict), name);
+    }
+
+    /** The same for an update, which reports an invalid name before a mismatch. */
+    public static StreamRequest update(ApiCall call, String name, boolean strict) throws InvalidJsonException {
+        StreamRequest request = read(call, strict);
+        StreamConfigRules.checkName(request.config().name());
+        return named(request, name);
+    }
+
+    private static StreamRequest read(ApiCall call, boolean strict) throws InvalidJsonException {
+        return new StreamRequest(
+                JetStreamJson.read(call.body(), StreamConfig.class, strict),
+                JetStreamJson.read(call.body(), Pedantic.class, false).pedantic());
+    }
+
+    private static StreamRequest named(StreamRequest request, String name) {
+        if (!request.config().name().equals(name)) {
             throw JsError.STREAM_MISMATCH.raise();
         }
-        return new StreamRequest(config, split.pedantic());
+        return request;
     }
 
     /** A body that may be left out. */

@@ -143,8 +143,7 @@ final class ConsumerChanges {
             ConsumerRules.checkNew(stream.machine(), config, action, limit);
             return false;
         }
-        ConsumerConfig next =
-                config.toBuilder().pauseUntil(existing.config().pauseUntil()).build();
+        ConsumerConfig next = ConsumerRules.keepingPause(existing.config(), config);
         ConsumerRules.checkUpdate(stream.machine(), existing, next, action);
         String target = existing.config().deliverSubject();
         if (!target.equals(next.deliverSubject()) && stream.account().hasInterest(Subjects.fromUtf8(target))) {

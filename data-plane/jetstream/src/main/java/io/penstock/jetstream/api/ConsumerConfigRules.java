@@ -2,6 +2,7 @@ package io.penstock.jetstream.api;
 
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.JetStreamOptions;
+import io.penstock.jetstream.state.ConsumerRules;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerConfig;
@@ -60,8 +61,8 @@ final class ConsumerConfigRules {
         start(config);
         rest(config);
         Map<String, String> metadata = StreamConfigRules.withoutOurs(config.metadata());
-        metadata.put("_nats.req.level", config.pauseUntil() == null ? "0" : "1");
-        return config.toBuilder().metadata(metadata).build();
+        return ConsumerRules.withRequiredLevel(
+                config.toBuilder().metadata(metadata).build());
     }
 
     private ConsumerConfig defaults(ConsumerConfig c) {

@@ -69,7 +69,7 @@ final class ConsumerRequests {
         ConsumerRuntime consumer = owner == null ? null : owner.consumer(name);
         if (consumer == null) {
             status(call, "503", "Nats-Subject: " + Subjects.toUtf8(call.subject()) + "\r\n");
-        } else if (JsApi.levelTooHigh(call)) {
+        } else if (consumer.config().deliverSubject().isEmpty() && JsApi.levelTooHigh(call)) {
             status(call, "412 Required Api Level", "");
         } else {
             consumer.pull(call.reply(), call.body());

@@ -92,10 +92,14 @@ public final class StreamConfigRules {
         return config.toBuilder().metadata(metadata(config)).build();
     }
 
-    private static void checkTexts(StreamConfig c) {
-        if (!isName(c.name())) {
+    static void checkName(String name) {
+        if (!isName(name)) {
             throw invalid("stream name is required and can not contain '.', '*', '>', '\\', '/'");
         }
+    }
+
+    private static void checkTexts(StreamConfig c) {
+        checkName(c.name());
         if (c.name().getBytes(StandardCharsets.UTF_8).length > MAX_NAME) {
             throw invalid("stream name is too long, maximum allowed is " + MAX_NAME);
         }

@@ -88,7 +88,7 @@ final class StreamRequests {
             });
             total = all.size();
             limit = total == 0 ? 0 : SUBJECTS_PAGE;
-            offset = from(request.offset(), total);
+            offset = total == 0 ? 0 : Math.max(0, request.offset());
             subjects = slice(all, offset);
         }
         ObjectNode fields = page(total, offset, limit);
@@ -97,7 +97,7 @@ final class StreamRequests {
     }
 
     private static Map<String, Long> slice(Map<String, Long> all, int offset) {
-        if (all.isEmpty()) {
+        if (offset >= all.size()) {
             return null;
         }
         if (offset == 0 && all.size() <= SUBJECTS_PAGE) {

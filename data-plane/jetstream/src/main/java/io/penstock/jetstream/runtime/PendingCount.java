@@ -1,6 +1,7 @@
 package io.penstock.jetstream.runtime;
 
 import io.penstock.jetstream.state.ConsumerState;
+import io.penstock.protocol.SubjectFilter;
 import io.penstock.storage.StreamStore;
 
 /**
@@ -34,13 +35,17 @@ final class PendingCount {
     }
 
     /** A message that was not delivered is gone; {@code subject} is null when nobody knows it. */
-    void removed(ConsumerState consumer, String subject) {
+    void removed(ConsumerState consumer, long sequence, String subject) {
         boolean matches = consumer.filter().isAll()
                 || (subject != null && consumer.filter().matches(subject));
-        if (known() && matches) {
-            // Among the initial sequences a message may be one that is skipped.
-            count = consumer.inInitial() ? UNKNOWN : count - 1;
+        // With last_per_subject, a message that is not the last of its subject was never counted.
+        if (known() && matches && consumer.needs(sequence)) {
+            count--;
         }
+    }
+
+    void removed(ConsumerState consumer, String subject) {
+        forget();
     }
 
     /** A message that matches was delivered for the first time. */
@@ -53,7 +58,8 @@ final class PendingCount {
     long of(ConsumerState consumer) {
         if (!known()) {
             long later = store.pending(consumer.filter(), consumer.nextSequence(), false);
-            count = consumer.inInitial() ? consumer.initialLeft() + later : later;
+            count = later
+                    + consumer.initialLeft(sequence -> store.nextSequence(SubjectFilter.ALL, sequence) == sequence);
         }
         return count;
     }

@@ -13,6 +13,8 @@ import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StreamState;
 import io.penstock.storage.StreamStore;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -20,6 +22,8 @@ import org.agrona.collections.LongArrayList;
 
 /** What a consumer must obey with regard to the stream and the consumers that are there already. */
 public final class ConsumerRules {
+    private static final String REQUIRED_LEVEL = "_nats.req.level";
+
     private ConsumerRules() {}
 
     /**
@@ -89,6 +93,25 @@ public final class ConsumerRules {
             return true;
         }
         return a.patterns().stream().anyMatch(p -> b.patterns().stream().anyMatch(q -> Subjects.overlap(p, q)));
+    }
+
+    /** What a request makes of a consumer that exists: it keeps its pause, and the API level that a pause requires. */
+    public static ConsumerConfig keepingPause(ConsumerConfig existing, ConsumerConfig requested) {
+        Map<String, String> metadata = new HashMap<>(requested.metadata());
+        if (existing.metadata().containsKey(REQUIRED_LEVEL)) {
+            metadata.put(REQUIRED_LEVEL, existing.metadata().get(REQUIRED_LEVEL));
+        }
+        return requested.toBuilder()
+                .pauseUntil(existing.pauseUntil())
+                .metadata(metadata)
+                .build();
+    }
+
+    /** The configuration with the API level that it requires in its metadata. */
+    public static ConsumerConfig withRequiredLevel(ConsumerConfig config) {
+        Map<String, String> metadata = new HashMap<>(config.metadata());
+        metadata.put(REQUIRED_LEVEL, config.pauseUntil() == null ? "0" : "1");
+        return config.toBuilder().metadata(metadata).build();
     }
 
     /** Checks a request that names a consumer that exists. */

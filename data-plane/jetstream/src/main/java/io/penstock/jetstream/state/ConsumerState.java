@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.function.LongPredicate;
 import org.agrona.collections.LongHashSet;
 
 /**
@@ -220,13 +221,15 @@ public final class ConsumerState {
         return initial[at >= 0 ? at : -at - 1];
     }
 
-    /** How many initial sequences are left. */
-    public int initialLeft() {
+    /** How many initial sequences are left whose messages the stream still holds. */
+    public long initialLeft(LongPredicate held) {
         if (!inInitial()) {
             return 0;
         }
         int at = Arrays.binarySearch(initial, 0, initial.length - 1, deliveredStream + 1);
-        return initial.length - 1 - (at >= 0 ? at : -at - 1);
+        return Arrays.stream(initial, at >= 0 ? at : -at - 1, initial.length - 1)
+                .filter(held)
+                .count();
     }
 
     /** Where the search for new messages begins, once the initial ones are done. */

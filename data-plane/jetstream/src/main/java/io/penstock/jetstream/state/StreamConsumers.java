@@ -85,8 +85,7 @@ final class StreamConsumers {
         ConsumerState existing = byName.get(name);
         if (existing != null) {
             ConsumerConfig before = existing.config();
-            ConsumerConfig next =
-                    requested.toBuilder().pauseUntil(before.pauseUntil()).build();
+            ConsumerConfig next = ConsumerRules.keepingPause(before, requested);
             ConsumerRules.checkUpdate(stream, existing, next, action);
             if (next.equals(before)) {
                 return existing;
@@ -106,7 +105,7 @@ final class StreamConsumers {
     /** Changes a consumer's configuration without asking the rules: pause, and what the rules have passed. */
     void configure(ConsumerState consumer, ConsumerConfig next) {
         ConsumerConfig before = consumer.config();
-        consumer.configure(next);
+        consumer.configure(ConsumerRules.withRequiredLevel(next));
         countedUnder = null;
         stream.touched();
         stream.events().consumerChanged(consumer, before);
