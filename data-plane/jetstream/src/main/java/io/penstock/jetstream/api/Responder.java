@@ -37,7 +37,9 @@ public final class Responder {
     static byte[] error(String type, ApiError error) {
         ObjectNode fields = JetStreamJson.object();
         switch (type) {
-            case "stream_names_response", "stream_list_response" -> page(fields).putNull("streams");
+            case "stream_names_response" -> page(fields).putNull("streams");
+            case "stream_list_response" -> page(fields).putArray("streams");
+            case "consumer_reset_response" -> fields.put("reset_seq", 0);
             case "consumer_names_response", "consumer_list_response" ->
                 page(fields).putArray("consumers");
             case "stream_info_response" -> page(fields);

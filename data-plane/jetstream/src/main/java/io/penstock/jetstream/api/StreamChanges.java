@@ -33,7 +33,7 @@ final class StreamChanges {
     // --- create and update ----------------------------------------------------------------------------------------
 
     void create(ApiCall call, String name) throws InvalidJsonException {
-        StreamRequest request = read(call, name);
+        ClusterBodies.StreamRequest request = ClusterBodies.stream(call, name, options.strict());
         AccountRuntime account = call.account();
         StreamConfig given = request.config();
         if (given.sealed()) {
@@ -76,7 +76,7 @@ final class StreamChanges {
     }
 
     void update(ApiCall call, String name) throws InvalidJsonException {
-        StreamRequest request = read(call, name);
+        ClusterBodies.StreamRequest request = ClusterBodies.update(call, name, options.strict());
         AccountRuntime account = call.account();
         JsApi.stream(call, name);
         change(call, "stream_update_response", engine -> {
@@ -104,18 +104,6 @@ final class StreamChanges {
                         account.advisories().stream("UPDATED", name, "modify");
                     }));
         });
-    }
-
-    private record StreamRequest(StreamConfig config, boolean pedantic) {}
-
-    private StreamRequest read(ApiCall call, String name) throws InvalidJsonException {
-        byte[] body = call.body().length == 0 ? new byte[] {'{', '}'} : call.body();
-        PedanticConfig.Split split = PedanticConfig.split(body);
-        StreamConfig config = JetStreamJson.read(split.rest(), StreamConfig.class, options.strict());
-        if (!config.name().equals(name)) {
-            throw JsError.STREAM_MISMATCH.raise();
-        }
-        return new StreamRequest(config, split.pedantic());
     }
 
     StreamConfigRules rules(AccountRuntime account, StreamConfig config, boolean pedantic) {

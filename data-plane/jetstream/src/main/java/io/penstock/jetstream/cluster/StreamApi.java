@@ -384,7 +384,7 @@ final class StreamApi {
     private void update(ApiCall call, String name) throws InvalidJsonException {
         AccountRuntime account = call.account();
         ClusterBodies.StreamRequest asked =
-                ClusterBodies.stream(call, name, host.options().strict());
+                ClusterBodies.update(call, name, host.options().strict());
         existing(account.name(), name);
         update(call, name, asked);
     }

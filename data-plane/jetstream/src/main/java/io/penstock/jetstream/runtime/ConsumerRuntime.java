@@ -167,7 +167,7 @@ public final class ConsumerRuntime {
 
     void removed(long sequence, String subject) {
         if (sequence > live.deliveredStream()) {
-            undelivered.removed(live, subject);
+            undelivered.removed(live, sequence, subject);
         } else {
             PendingSet.Entry entry = live.pending().get(sequence);
             if (entry != null) {
@@ -199,14 +199,14 @@ public final class ConsumerRuntime {
 
     void pump() {
         for (int i = 0; i < PER_TURN; i++) {
-            if (!started || stream.held() || paused() || !hasReceiver()) {
+            if (!started || stream.held() || !hasReceiver()) {
                 return;
             }
             PendingSet.Entry again = nextRedelivery();
             StoredMessage message =
                     again == null ? nextNew() : stream.machine().store().load(again.streamSequence());
             if (message == null) {
-                if (pulls != null && !stalled()) {
+                if (pulls != null && (paused() || !stalled())) {
                     pulls.atEnd();
                 }
                 return;
@@ -224,7 +224,7 @@ public final class ConsumerRuntime {
 
     /** The next message to hand out again: pending, held, and not delivered too often. */
     private PendingSet.Entry nextRedelivery() {
-        if (redeliveries.isEmpty()) {
+        if (redeliveries.isEmpty() || paused()) {
             return null;
         }
         for (PendingSet.Entry e = redeliveries.peek(live.pending()); e != null; e = redeliveries.peek(live.pending())) {
@@ -242,7 +242,7 @@ public final class ConsumerRuntime {
     }
 
     private StoredMessage nextNew() {
-        if (stalled() || pace.waits(engine.loop().steady())) {
+        if (paused() || stalled() || pace.waits(engine.loop().steady())) {
             return null;
         }
         while (live.inInitial()) {
@@ -423,7 +423,7 @@ public final class ConsumerRuntime {
         PendingSet.Entry entry = live.pending().get(ack.streamSequence());
         if (entry != null) {
             terminate(entry, reason);
-            wake();
+            ack(ack); // With ack policy all, the earlier messages are done too.
         }
     }
 
