@@ -11,12 +11,8 @@ import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -35,6 +31,7 @@ public class RevocationJournal {
     private static final Logger LOG = Logger.getLogger(RevocationJournal.class);
 
     private final Path file;
+    private final LineLog log;
     private final Accounts accounts;
     private final Revocations revocations;
     private final ObjectMapper json;
@@ -43,6 +40,7 @@ public class RevocationJournal {
         this.file = config.keystore()
                 .revocationJournal()
                 .orElse(config.keystore().dir().resolve("revocations.log"));
+        this.log = new LineLog(file, (path, channel) -> channel.force(true));
         this.accounts = accounts;
         this.revocations = revocations;
         this.json = json;
@@ -144,36 +142,15 @@ public class RevocationJournal {
         }
     }
 
-    private synchronized void write(List<Entry> entries) {
-        if (entries.isEmpty()) {
-            return;
-        }
-        StringBuilder lines = new StringBuilder();
-        try (FileChannel channel =
-                FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.READ)) {
-            if (!endsWithLine(channel)) {
-                lines.append('\n');
-            }
+    private void write(List<Entry> entries) {
+        try {
+            List<String> lines = new ArrayList<>();
             for (Entry entry : entries) {
-                lines.append(json.writeValueAsString(entry)).append('\n');
+                lines.add(json.writeValueAsString(entry));
             }
-            ByteBuffer buffer = StandardCharsets.UTF_8.encode(lines.toString());
-            long position = channel.size();
-            while (buffer.hasRemaining()) {
-                position += channel.write(buffer, position);
-            }
-            channel.force(true);
+            log.append(lines);
         } catch (IOException e) {
             throw new UncheckedIOException("the revocation journal " + file + " cannot be written", e);
         }
-    }
-
-    private static boolean endsWithLine(FileChannel channel) throws IOException {
-        if (channel.size() == 0) {
-            return true;
-        }
-        ByteBuffer last = ByteBuffer.allocate(1);
-        int _ = channel.read(last, channel.size() - 1);
-        return last.get(0) == '\n';
     }
 }

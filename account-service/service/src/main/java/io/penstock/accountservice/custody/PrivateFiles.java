@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -12,14 +13,31 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.EnumSet;
 import java.util.Set;
 
-/** Files that only their owner may read, whole or not there after a crash. */
+/**
+ * Files that only their owner may read, whole or not there after a crash.
+ *
+ * <p>A change whose folder cannot be synced is undone. Otherwise a retry would find it done and take it for durable.
+ */
 final class PrivateFiles {
     private static final Set<PosixFilePermission> OWNER_ONLY = PosixFilePermissions.fromString("rw-------");
     private static final Set<PosixFilePermission> OWNER_FOLDER = PosixFilePermissions.fromString("rwx------");
 
+    /** Makes the names in a folder durable. */
+    interface FolderSync {
+        void sync(Path folder) throws IOException;
+    }
+
+    private interface Undo {
+        void run() throws IOException;
+    }
+
     private PrivateFiles() {}
 
     static void createFolder(Path folder) throws IOException {
+        createFolder(folder, PrivateFiles::syncFolder);
+    }
+
+    static void createFolder(Path folder, FolderSync sync) throws IOException {
         if (Files.isDirectory(folder)) {
             return;
         }
@@ -27,11 +45,20 @@ final class PrivateFiles {
             Files.createDirectories(folder.getParent());
         }
         Files.createDirectories(folder, PosixFilePermissions.asFileAttribute(OWNER_FOLDER));
-        syncFolder(folder.toAbsolutePath().getParent());
+        syncOrUndo(folder, sync, () -> Files.delete(folder));
     }
 
     /** Writes a new file, forced to disk before it gets its name. Fails when the name is taken. */
     static void writeNew(Path file, byte[] content) throws IOException {
+        writeNew(file, content, PrivateFiles::syncFolder);
+    }
+
+    static void writeNew(Path file, byte[] content, FolderSync sync) throws IOException {
+        put(file, content);
+        syncOrUndo(file, sync, () -> Files.delete(file));
+    }
+
+    private static void put(Path file, byte[] content) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + ".new");
         Files.deleteIfExists(temporary);
         try (FileChannel channel = FileChannel.open(
@@ -49,12 +76,34 @@ final class PrivateFiles {
             throw new IOException(file + " exists already");
         }
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-        syncFolder(file.toAbsolutePath().getParent());
     }
 
     static void delete(Path file) throws IOException {
+        delete(file, PrivateFiles::syncFolder);
+    }
+
+    static void delete(Path file, FolderSync sync) throws IOException {
+        byte[] content;
+        try {
+            content = Files.readAllBytes(file);
+        } catch (NoSuchFileException e) {
+            return;
+        }
         if (Files.deleteIfExists(file)) {
-            syncFolder(file.toAbsolutePath().getParent());
+            syncOrUndo(file, sync, () -> put(file, content));
+        }
+    }
+
+    private static void syncOrUndo(Path changed, FolderSync sync, Undo undo) throws IOException {
+        try {
+            sync.sync(changed.toAbsolutePath().getParent());
+        } catch (IOException e) {
+            try {
+                undo.run();
+            } catch (IOException again) {
+                e.addSuppressed(again);
+            }
+            throw e;
         }
     }
 

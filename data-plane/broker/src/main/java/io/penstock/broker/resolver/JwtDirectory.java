@@ -13,9 +13,11 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
@@ -39,6 +41,15 @@ final class JwtDirectory {
 
     private final Path directory;
     private final long limit;
+    private final Sync sync;
+
+    /** Accounts whose JWT can be read from the folder but may not be on disk, because an fsync failed. */
+    private final Set<String> unsynced = new HashSet<>();
+
+    /** Makes an open file or folder durable. */
+    interface Sync {
+        void force(Path path, FileChannel channel) throws IOException;
+    }
 
     /**
      * Opens the folder, making it when it is not there.
@@ -46,6 +57,11 @@ final class JwtDirectory {
      * @param limit most accounts kept, 0 for no limit
      */
     JwtDirectory(Path directory, long limit) throws IOException {
+        this(directory, limit, (path, channel) -> channel.force(true));
+    }
+
+    JwtDirectory(Path directory, long limit, Sync sync) throws IOException {
+        this.sync = sync;
         this.directory = directory;
         this.limit = limit;
         Files.createDirectories(directory);
@@ -84,12 +100,20 @@ final class JwtDirectory {
         }
         Optional<String> old = load(account);
         if (old.isPresent() && !JwtStamps.replaces(jwt, old.get())) {
-            return false;
+            if (!unsynced.contains(account)) {
+                return false;
+            }
+            // A second fsync alone would prove nothing, so the file is written and renamed again.
+            write(account, file(account), old.get());
+            unsynced.remove(account);
+            return old.get().equals(jwt);
         }
         if (old.isEmpty() && limit > 0 && accounts().size() >= limit) {
             throw new IOException("jwt limit of " + limit + " accounts reached; raise resolver.limit");
         }
+        unsynced.add(account);
         write(account, file(account), jwt);
+        unsynced.remove(account);
         Files.deleteIfExists(directory.resolve(account + GONE));
         return true;
     }
@@ -103,16 +127,20 @@ final class JwtDirectory {
                 account,
                 directory.resolve(account + GONE),
                 Long.toString(JwtStamps.issuedAt(load(account).orElse(""))));
-        if (hard) {
-            Files.delete(file(account));
-        } else {
-            Files.move(
-                    file(account),
-                    directory.resolve(account + SUFFIX + ".deleted"),
-                    StandardCopyOption.ATOMIC_MOVE,
-                    StandardCopyOption.REPLACE_EXISTING);
+        Path removed = directory.resolve(hard ? "." + account + ".tmp" : account + SUFFIX + ".deleted");
+        Files.move(file(account), removed, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        try {
+            forceDirectory();
+        } catch (IOException e) {
+            // With the file back, a retry deletes it again. Without it, a retry would find nothing to do.
+            unsynced.add(account);
+            Files.move(removed, file(account), StandardCopyOption.ATOMIC_MOVE);
+            throw e;
         }
-        forceDirectory();
+        unsynced.remove(account);
+        if (hard) {
+            Files.delete(removed);
+        }
         return true;
     }
 
@@ -165,7 +193,7 @@ final class JwtDirectory {
             while (bytes.hasRemaining()) {
                 channel.write(bytes);
             }
-            channel.force(true);
+            sync.force(temporary, channel);
         }
         Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         forceDirectory();
@@ -174,7 +202,7 @@ final class JwtDirectory {
     // The rename is durable only when the folder itself is.
     private void forceDirectory() throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
+            sync.force(directory, channel);
         }
     }
 

@@ -51,6 +51,10 @@ final class VoteReserve implements AutoCloseable {
         } catch (IOException e) {
             throw new StorageException("cannot open " + path + ": " + e.getMessage(), e);
         }
+        if (term != 0) {
+            // After a failed fsync the vote may be in the page cache only. Writing it again puts it on disk.
+            write(term, votedFor);
+        }
     }
 
     private void make() throws IOException {

@@ -30,6 +30,11 @@ public interface Disk {
     /** Makes creations, renames and deletions in a directory durable. */
     void forceDirectory(Path directory) throws IOException;
 
+    /** Why this disk takes no more changes until the process is restarted, or null. See {@link FailStopDisk}. */
+    default String failure() {
+        return null;
+    }
+
     /** Whether a file may be written anew from its beginning without being cut first. */
     default boolean reusesSpace() {
         return true;

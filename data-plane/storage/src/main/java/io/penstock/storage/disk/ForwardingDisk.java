@@ -48,6 +48,11 @@ abstract class ForwardingDisk implements Disk {
     }
 
     @Override
+    public String failure() {
+        return disk.failure();
+    }
+
+    @Override
     public boolean reusesSpace() {
         return disk.reusesSpace();
     }
