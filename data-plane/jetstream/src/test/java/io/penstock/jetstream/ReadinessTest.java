@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.jetstream.cluster.ClusterReports;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -61,5 +64,26 @@ class ReadinessTest {
         cluster.crash("n3", true);
         cluster.nodes.run(20 * SECOND);
         cluster.nodes.runUntil(() -> ready(cluster, "n1") && ready(cluster, "n2"), 60 * SECOND);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    void aStreamCanBeMadeAsSoonAsANewClusterAnswersAccountInfo(long seed) {
+        TestingMembers cluster = new TestingMembers(seed, 3, 3, "az:");
+        List<TestingNode.Message> made = new ArrayList<>();
+        boolean[] asked = {false};
+        cluster.client.subscribe("_INBOX.made", message -> made.add(TestingNode.Message.of(message)));
+        cluster.client.subscribe("_INBOX.info", message -> {
+            if (!asked[0] && !TestingNode.json(TestingNode.Message.of(message)).has("error")) {
+                asked[0] = true;
+                byte[] config = "{\"name\":\"S\",\"num_replicas\":3}".getBytes(StandardCharsets.UTF_8);
+                cluster.client.publish("$JS.API.STREAM.CREATE.S", "_INBOX.made", new byte[0], config);
+            }
+        });
+        for (int i = 0; i < 3000 && made.isEmpty(); i++) {
+            cluster.client.publish("$JS.API.INFO", "_INBOX.info", new byte[0], new byte[0]);
+            cluster.nodes.run(SECOND / 50);
+        }
+        assertThat(TestingNode.json(made.getFirst()).get("error")).isNull();
     }
 }

@@ -53,6 +53,8 @@ final class Mesh implements ClusterView {
     private volatile Admission admission;
     private volatile RouteInfo info;
     private volatile int expected;
+    /** The other nodes of the configuration: by name, or by address until the name is known. */
+    private volatile Set<String> configured = Set.of();
     /** Whether there has ever been another node. */
     private volatile boolean metOthers;
 
@@ -379,6 +381,7 @@ final class Mesh implements ClusterView {
                 others.add(target.nodeName == null ? target.address.hostPort() : target.nodeName);
             }
         }
+        configured = Set.copyOf(others);
         expected = others.size() + 1;
     }
 
@@ -525,6 +528,16 @@ final class Mesh implements ClusterView {
     @Override
     public int expectedNodes() {
         return expected;
+    }
+
+    @Override
+    public int expectedJetStreamNodes() {
+        Set<String> named = configured;
+        long plain = nodes.values().stream()
+                .filter(node -> !node.jetStream() && named.contains(node.name()))
+                .count();
+        // Nodes whose routes name only a plain seed must not each form a cluster of their own.
+        return plain == 0 ? expected : (int) Math.max(2, named.size() + 1 - plain);
     }
 
     @Override

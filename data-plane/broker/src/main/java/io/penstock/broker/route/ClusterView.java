@@ -13,6 +13,11 @@ public interface ClusterView {
     /** How many nodes the configuration names: its routes that do not lead back here, and this node. At least 1. */
     int expectedNodes();
 
+    /** {@link #expectedNodes} without the nodes that have said that they run no JetStream. */
+    default int expectedJetStreamNodes() {
+        return expectedNodes();
+    }
+
     /** Tells {@code listener} of the nodes that are there at once, then of each change. */
     void addListener(Listener listener);
 

@@ -23,6 +23,8 @@ final class Formation {
     private static final Logger LOG = LoggerFactory.getLogger(Formation.class);
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
+    private static final long REPORT_NANOS = 10_000_000_000L;
+
     /** Origins of clusters are times in steps this large, generations count within. */
     private static final int ORIGIN_SHIFT = 20;
 
@@ -38,6 +40,9 @@ final class Formation {
     private Founding founding;
     private boolean asking;
 
+    /** When the log was last told what this node waits for, by the steady clock. */
+    private long reportedAt;
+
     Formation(
             ClusterSettings settings,
             MetaStore store,
@@ -52,6 +57,7 @@ final class Formation {
         this.incarnation = incarnation;
         this.found = found;
         this.founding = store.founding();
+        this.reportedAt = loop.steady();
         peers.on("hello", (peer, question) -> hello());
         peers.on("found", (peer, question) -> founded(question));
     }
@@ -100,6 +106,15 @@ final class Formation {
         int expected = settings.expectedNodes().getAsInt();
         boolean complete = answers.size() + 1 >= expected
                 && answers.values().stream().allMatch(a -> a.path("linked").size() + 1 >= expected);
+        if (!complete && loop.steady() - reportedAt >= REPORT_NANOS) {
+            reportedAt = loop.steady();
+            LOG.warn(
+                    "the cluster {} is not formed yet: {} servers with JetStream are expected from the routes, all linked"
+                            + " with each other; this one is linked with {}",
+                    settings.cluster(),
+                    expected,
+                    answers.keySet());
+        }
         boolean lowest =
                 answers.keySet().stream().allMatch(name -> settings.name().compareTo(name) < 0);
         if (complete && lowest) {
