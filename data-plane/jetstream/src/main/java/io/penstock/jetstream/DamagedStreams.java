@@ -5,7 +5,7 @@ import io.penstock.storage.StorageListener;
 import io.penstock.storage.store.StoreDirectory;
 import java.nio.file.Path;
 
-/** Has the streams of a placement group mended whose files are found damaged. Any thread. */
+/** Tells a group of damage found in the segments of its streams. Any thread. */
 final class DamagedStreams implements StorageListener {
     private final StorageListener events;
 
@@ -29,7 +29,7 @@ final class DamagedStreams implements StorageListener {
         if (owner != null && StoreDirectory.isSegment(Path.of(file))) {
             long id = StoreDirectory.incarnationOf(Path.of(file));
             if (id >= 0) {
-                owner.damaged(id, detail + " in " + file);
+                owner.damaged(id, file, detail);
             }
         }
     }

@@ -6,11 +6,13 @@ import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.consensus.CheckpointPolicy;
 import io.penstock.consensus.RaftEngine;
 import io.penstock.consensus.ReplicatedLog;
+import io.penstock.jetstream.api.AccountPurge;
 import io.penstock.jetstream.api.JsApi;
 import io.penstock.jetstream.api.Reports;
 import io.penstock.jetstream.backup.Staging;
 import io.penstock.jetstream.runtime.AccountRuntime;
 import io.penstock.jetstream.runtime.ClusterMember;
+import io.penstock.jetstream.runtime.Engine;
 import io.penstock.jetstream.runtime.Host;
 import io.penstock.jetstream.runtime.RepairCounts;
 import io.penstock.storage.StorageException;
@@ -108,8 +110,9 @@ public final class JetStream implements AutoCloseable {
         Staging.clear(storage.disk, options.storeDirectory());
         try {
             onLoop(() -> {
-                        host.open(Host.SOLO, storage.log, storage.stores, storage.parts)
-                                .start();
+                        Engine solo = host.open(Host.SOLO, storage.log, storage.stores, storage.parts);
+                        storage.damage.of(solo);
+                        solo.start();
                         if (member != null) {
                             member.start();
                             host.serve();
@@ -186,6 +189,11 @@ public final class JetStream implements AutoCloseable {
         }
     }
 
+    /** Answers the system account's requests on a server outside a cluster. */
+    public void serveSystem(InternalClient system) {
+        new AccountPurge(host, storage.parts, system).serve();
+    }
+
     public JetStreamOptions options() {
         return options;
     }
@@ -227,6 +235,10 @@ public final class JetStream implements AutoCloseable {
 
     /** What stops JetStream from taking messages, or null when all is well. Never waits. */
     public String problem() {
+        String unsynced = storage.disk.failure();
+        if (unsynced != null) {
+            return "JetStream takes no messages: " + unsynced;
+        }
         String gone = storage.disk.problem();
         if (gone != null) {
             return "JetStream takes no messages: " + gone;
@@ -275,6 +287,11 @@ public final class JetStream implements AutoCloseable {
                     "the logs did not take within {} s what consumers did last: it may be delivered again",
                     SETTLE_SECONDS);
         }
+    }
+
+    /** A round of checkpoints of the streams that only this node has; completes with whether all are durable. */
+    CompletableFuture<Boolean> checkpoint() {
+        return storage.parts.round();
     }
 
     private void closeStorage() {

@@ -58,6 +58,11 @@ final class NodeStorage {
     /** What to do when the store directory is gone; set once there is anything to do. */
     private volatile Runnable gone = () -> {};
 
+    /** Whether a failed fsync has been acted on. Owned by the thread that watches the disk. */
+    private boolean syncFailed;
+
+    final DamagedStreams damage = new DamagedStreams(events);
+
     /**
      * Opens journal and stores below the directory.
      *
@@ -74,7 +79,7 @@ final class NodeStorage {
                 new NodeJournal(disk, directory, journalOptions, events, clustered ? options.serverName() : null);
         journal = opener.open();
         setAside = opener.setAside();
-        stores = StoreDirectory.open(disk, directory.resolve("streams"), StoreOptions.DEFAULT, events);
+        stores = StoreDirectory.open(disk, directory.resolve("streams"), StoreOptions.DEFAULT, damage);
         loop = new ThreadedGroupLoop("jetstream", Clock.systemUTC());
         long floor = stores.list().stream()
                 .mapToLong(StoreFactory.StoredStream::checkpointIndex)
@@ -107,10 +112,14 @@ final class NodeStorage {
                 gone.run();
             }
         }
+        if (!syncFailed && disk.failure() != null) {
+            syncFailed = true;
+            gone.run();
+        }
         room.look();
     }
 
-    /** What is to be done when the store directory is found gone; on a thread of its own, which must not wait. */
+    /** What is to be done when the store directory is found gone or an fsync has failed; on a thread of its own, which must not wait. */
     void whenGone(Runnable action) {
         gone = action;
     }

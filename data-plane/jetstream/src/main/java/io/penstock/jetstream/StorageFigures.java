@@ -15,7 +15,7 @@ package io.penstock.jetstream;
  * @param repaired streams fetched from another replica
  * @param undecided comparisons in which replicas differed and none had a majority, by this node as leader
  * @param unmendable damaged streams without a sound replica at hand, by this node as leader
- * @param lost messages that could not be read and were left behind when their stream moved from here
+ * @param lost messages recorded as lost while this node led, because no replica could read them
  */
 public record StorageFigures(
         long free,

@@ -4,19 +4,24 @@ import static io.penstock.jetstream.TestingNodes.SECOND;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.jetstream.TestingNodes.Node;
 import io.penstock.jetstream.runtime.Host;
 import io.penstock.jetstream.runtime.RepairCounts;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.CorruptRecordException;
 import io.penstock.storage.StoredMessage;
+import io.penstock.storage.disk.DiskFile;
 import io.penstock.storage.disk.TestingDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.ToLongFunction;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -59,8 +64,13 @@ class DamagedCopyTest {
             byte[] bytes = disk.bytes(file);
             int at = new String(bytes, ISO_8859_1).indexOf(payload(sequence));
             if (at >= 0 && file.toString().endsWith(".seg") && !file.toString().contains("/.")) {
-                bytes[at + 1] ^= 16;
-                disk.overwrite(file, bytes);
+                // In place, so that a node that has the file open sees it too.
+                try (DiskFile open = disk.open(file)) {
+                    open.writeFully(ByteBuffer.wrap(new byte[] {(byte) (bytes[at + 1] ^ 16)}), at + 1);
+                    open.force();
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
                 return;
             }
         }
@@ -155,24 +165,99 @@ class DamagedCopyTest {
         assertThat(counted(RepairCounts::unmendable)).isZero();
     }
 
-    @Test
-    void aMessageThatNoReplicaCanReadIsToldAndTheStreamGoesOnUntilItIsDeleted() {
-        nodes.nodes.keySet().forEach(node -> flip(node, 17));
-        nodes.nodes.keySet().forEach(this::scrub);
-        nodes.cluster.pollUntil(() -> counted(RepairCounts::unmendable) == 1, 60 * SECOND);
-        long term = nodes.leader().log.term();
-        publish(20);
-        nodes.cluster.run(60 * SECOND);
-        assertThat(nodes.leader().log.term()).isEqualTo(term);
-        assertThat(counted(RepairCounts::unmendable)).isEqualTo(1);
-        assertThat(counted(RepairCounts::repaired)).isZero();
-        nodes.nodes.keySet().forEach(node -> assertThat(unreadable(node)).containsExactly(17L));
+    private JsonNode state() {
+        return nodes.api("STREAM.INFO.S", "").get("state");
+    }
 
-        assertThat(nodes.api("STREAM.MSG.DELETE.S", "{\"seq\":17,\"no_erase\":true}")
-                        .get("error"))
-                .isNull();
+    /** Pulls as a client does, again and again, for so many seconds. */
+    private List<String> consume(int seconds) {
+        List<String> payloads = new ArrayList<>();
+        for (int i = 0; i < seconds; i++) {
+            var box = nodes.pull("S", "c", "{\"batch\":500,\"expires\":500000000}");
+            nodes.cluster.run(SECOND);
+            box.close();
+            box.messages.stream().filter(m -> m.status().isEmpty()).forEach(m -> payloads.add(m.payload()));
+        }
+        return payloads;
+    }
+
+    private static List<String> payloads(long from, long to) {
+        return LongStream.rangeClosed(from, to)
+                .mapToObj(DamagedCopyTest::payload)
+                .toList();
+    }
+
+    @Test
+    void aMessageThatNoReplicaCanReadIsLostAndTheConsumerGoesOn() {
+        nodes.createConsumer("S", "c", "\"ack_policy\":\"none\"");
+        nodes.nodes.keySet().forEach(node -> flip(node, 17));
+        List<String> expected = new ArrayList<>(payloads(1, 200));
+        expected.remove(payload(17));
+
+        assertThat(consume(15).stream().distinct()).containsExactlyElementsOf(expected);
+
         nodes.settle();
-        assertThat(counted(RepairCounts::repaired)).isEqualTo(3);
+        assertThat(state().get("messages").asInt()).isEqualTo(199);
+        assertThat(state().at("/lost/msgs")).hasToString("[17]");
+        assertThat(counted(RepairCounts::lost)).isEqualTo(1);
+        assertThat(nodes.awaitLeader().host.damage()).contains("has lost 1 messages");
+        nodes.nodes
+                .values()
+                .forEach(node -> assertThat(node.engine
+                                .streams()
+                                .all()
+                                .iterator()
+                                .next()
+                                .lost()
+                                .count())
+                        .isEqualTo(1));
+        move(TestingNodes.OTHER);
+        assertThat(state().at("/lost/msgs")).hasToString("[17]");
+    }
+
+    @Test
+    void aConsumerSkipsNothingWhileAnotherReplicaIsSound() {
+        nodes.createConsumer("S", "c", "\"ack_policy\":\"none\"");
+        flip(nodes.awaitLeader().name, 17);
+        flip(nodes.follower(), 17);
+
+        assertThat(consume(60).stream().distinct()).containsExactlyElementsOf(payloads(1, 200));
+
+        assertThat(counted(RepairCounts::repaired)).isEqualTo(2);
+        assertAllSound();
+        assertThat(state().has("lost")).isFalse();
+    }
+
+    @Test
+    void aConsumerWaitsForAReplicaThatIsAwayAndHealthSaysSo() {
+        nodes.createConsumer("S", "c", "\"ack_policy\":\"none\"");
+        String sound = nodes.follower();
+        nodes.crash(sound, false);
+        nodes.nodes.keySet().forEach(node -> flip(node, 17));
+
+        assertThat(consume(60).stream().distinct()).containsExactlyElementsOf(payloads(1, 16));
+        assertThat(nodes.awaitLeader().host.damage()).contains("not repaired yet");
+
+        nodes.restart(sound);
+        assertThat(consume(60)).containsSubsequence(payloads(17, 200));
+        assertAllSound();
+        assertThat(state().has("lost")).isFalse();
+        assertThat(nodes.awaitLeader().host.damage()).isNull();
+    }
+
+    @Test
+    void expiryPassesAMessageThatNoReplicaCanRead() {
+        nodes.nodes.keySet().forEach(node -> flip(node, 17));
+        StreamConfig aging = nodes.stream("S").machine().config().toBuilder()
+                .maxAge(SECOND)
+                .duplicateWindow(SECOND)
+                .build();
+        nodes.assign("S", aging, TestingNodes.GROUP, "");
+        nodes.cluster.run(30 * SECOND);
+        nodes.settle();
+        assertThat(state().get("messages").asInt()).isZero();
+        assertThat(state().at("/lost/msgs")).hasToString("[17]");
+        publish(1);
     }
 
     @Test
@@ -222,6 +307,7 @@ class DamagedCopyTest {
         publish(1);
         assertThat(unreadable(nodes.stream("S").machine())).containsExactly(17L, 200L);
         assertThat(counted(RepairCounts::lost)).isEqualTo(2);
+        assertThat(state().at("/lost/msgs")).hasToString("[17,200]");
     }
 
     private void move(String group) {

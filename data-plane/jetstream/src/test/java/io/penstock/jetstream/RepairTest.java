@@ -217,7 +217,7 @@ class RepairTest {
     @Test
     void aStreamWithDamagedFilesIsFetched() {
         Node follower = nodes.nodes.get(nodes.follower());
-        follower.engine.damaged(machine(follower).id(), "as a test wants it");
+        follower.engine.damaged(machine(follower).id(), "a.seg", "as a test wants it");
         nodes.cluster.runUntil(() -> follower.host.repairCounts().repaired() == 1, 60 * SECOND);
         assertEqualReplicas();
         nodes.moveLeader(follower.name);

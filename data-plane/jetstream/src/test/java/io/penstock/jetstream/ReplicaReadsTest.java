@@ -151,7 +151,7 @@ class ReplicaReadsTest {
     void aReplicaThatIsRepairedLeavesTheGetsToTheOthers() {
         Node follower = nodes.nodes.get(nodes.follower());
         long id = nodes.stream("S").machine().id();
-        follower.engine.damaged(id, "as a test wants it");
+        follower.engine.damaged(id, "a.seg", "as a test wants it");
         nodes.cluster.runUntil(() -> follower.engine.streams().repairing(id), SECOND);
         assertOnlyTheNewestUntilItTakesGets(follower.name);
         assertThat(follower.host.repairCounts().repaired()).isEqualTo(1);

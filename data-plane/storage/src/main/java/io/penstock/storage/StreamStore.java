@@ -48,6 +48,41 @@ public interface StreamStore extends AutoCloseable {
     /** The message at {@code sequence}, or null when it is not held. */
     StoredMessage load(long sequence);
 
+    /**
+     * The subject of a message, from the index, so that it is known for a damaged record too. Null when the message is
+     * not held; empty when index and record are both damaged.
+     */
+    default String subjectOf(long sequence) {
+        StoredMessage message = load(sequence);
+        return message == null ? null : message.subject();
+    }
+
+    /** What a message counts for (see {@link #sizeOf}), from the index; 0 when it is not held. */
+    default long storedSize(long sequence) {
+        StoredMessage message = load(sequence);
+        return message == null
+                ? 0
+                : sizeOf(message.subject().length(), message.headers().length, message.payload().length);
+    }
+
+    /**
+     * Whether a message is held and its record is damaged.
+     *
+     * @throws StorageException when that cannot be told: the disk gives an error, or the stream's directory is gone
+     */
+    default boolean isDamaged(long sequence) {
+        return false;
+    }
+
+    /**
+     * The first sequences of a segment for which {@link #isDamaged} holds, in rising order. Reads the whole segment.
+     *
+     * @param segment the file, as {@link StorageListener#damaged} names it
+     */
+    default long[] damagedIn(String segment, int most) {
+        return new long[0];
+    }
+
     /** The first message at or behind {@code fromSequence} that matches, or null. */
     StoredMessage next(SubjectFilter filter, long fromSequence);
 

@@ -43,6 +43,32 @@ public final class ClusterViews {
                 null);
     }
 
+    /**
+     * The replicas of a consumer: as many of its stream's as it asked for, beginning with the leader. The other members of
+     * the group keep its state too, which the consumer was not promised. Its {@code num_replicas} stays as it was asked,
+     * because clients compare that with their own configuration when they bind.
+     *
+     * @param asked the consumer's {@code num_replicas}; 0 for as many as the stream has
+     */
+    static ClusterInfo ofConsumer(Engine engine, int asked) {
+        ClusterInfo group = of(engine);
+        if (group == null || asked == 0 || asked > group.replicas().size()) {
+            return group;
+        }
+        if (asked == 1) {
+            return ClusterInfo.of(group.name(), group.leader());
+        }
+        return new ClusterInfo(
+                group.name(),
+                group.raftGroup(),
+                group.leader(),
+                group.leaderSince(),
+                group.systemAccount(),
+                group.trafficAccount(),
+                group.replicas().subList(0, asked - 1),
+                null);
+    }
+
     /** Where a stream is to be; null when it is there. */
     static Assignments.Desired desired(Engine engine, StreamMachine stream) {
         return engine.host().clustered() ? engine.host().assignments().desired(stream) : null;

@@ -64,7 +64,7 @@ public final class Reports {
                 }
             }
         }
-        return null;
+        return host.damage();
     }
 
     /** Looks an account, its stream and that one's consumer up, as far as they are named. Nothing is described for it. */

@@ -98,7 +98,8 @@ public final class Views {
     }
 
     private static StreamStateInfo state(StreamMachine machine, Map<String, Long> subjects, List<Long> deleted) {
-        return state(machine.store().state(), machine.consumers().size(), subjects, deleted);
+        return state(machine.store().state(), machine.consumers().size(), subjects, deleted)
+                .withLost(machine.lost().shown());
     }
 
     static StreamStateInfo state(StreamState s, int consumers, Map<String, Long> subjects, List<Long> deleted) {
@@ -142,7 +143,7 @@ public final class Views {
                 (int) consumer.redelivered(),
                 led == null ? 0 : led.numWaiting(),
                 led == null ? 0 : led.numPending(),
-                cluster(engine, false),
+                ClusterViews.ofConsumer(engine, consumer.config().numReplicas()),
                 led != null && led.pushBound(),
                 led != null && led.paused(),
                 led == null ? 0 : led.pauseRemaining(),

@@ -364,14 +364,15 @@ public final class Engine implements ReplicatedLog.StateMachine, StreamSet.Liste
         repairs.use(copies);
     }
 
-    /** A file of a stream is damaged: the stream is fetched from another replica, if there is one. Any thread. */
-    public void damaged(long id, String detail) {
-        host.loop().execute(() -> {
-            if (replicated && streams.get(id) != null) {
-                host.repairCounts().damaged.increment();
-                repairs.want(id, Purpose.MEND, detail);
-            }
-        });
+    /** A segment of a stream is damaged: it is repaired, or its messages are recorded as lost. Any thread. */
+    public void damaged(long id, String file, String detail) {
+        host.loop().execute(() -> repairs.damaged(id, file, detail));
+    }
+
+    @Override
+    public void messagesLost(StreamMachine stream, long[] sequences) {
+        repairs.lost(stream, sequences);
+        handOut.retryBlocked();
     }
 
     /** Has the replicas compare, without waiting for the next time. */

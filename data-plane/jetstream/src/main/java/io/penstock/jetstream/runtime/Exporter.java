@@ -8,12 +8,8 @@ import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.store.StoreTransfer.Purpose;
 import java.io.IOException;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Answers what other nodes ask of this one's replicas. For a stream that moves, this is the side that has it: hands out messages while it serves, fences it when the other side has nearly
@@ -48,12 +44,10 @@ final class Exporter {
     /** The ids of the streams that wait for a copy here. */
     static final int WANTED = 10;
 
-    private static final Logger LOG = LoggerFactory.getLogger(Exporter.class);
+    /** Which messages of the stream of this id are damaged here; the sequences in question follow the file. */
+    static final int DAMAGED = 11;
 
     private final Host host;
-
-    /** The last message left out of a stream, by its generation: a piece may be asked for more than once. */
-    private final Map<Long, Long> leftOut = new HashMap<>();
 
     Exporter(Host host) {
         this.host = host;
@@ -82,6 +76,9 @@ final class Exporter {
         long number = in.varint();
         String file = in.hasMore() ? in.text() : "";
         Engine engine = host.assignedEngine(group);
+        if (question == DAMAGED && engine != null) {
+            return engine.repairs().losses().answer(generation, in);
+        }
         if ((question >= DESCRIBE && question <= REPAIR) || question == WANTED) {
             return engine == null
                     ? failed("has no replica of group " + group)
@@ -97,7 +94,7 @@ final class Exporter {
             return failed("does not lead that stream of group " + group);
         }
         return switch (question) {
-            case MESSAGES -> messages(engine, stream, number);
+            case MESSAGES -> messages(stream, number);
             case FENCE -> fence(runtime, number);
             case REST -> rest(runtime);
             case ARRIVED -> CompletableFuture.completedFuture(new byte[0]);
@@ -105,26 +102,13 @@ final class Exporter {
         };
     }
 
-    private CompletionStage<byte[]> messages(Engine engine, StreamMachine stream, long after) {
+    /** Fails at a damaged message; the other side asks again, and by then it is repaired or recorded as lost. */
+    private static CompletionStage<byte[]> messages(StreamMachine stream, long after) {
         try {
-            return CompletableFuture.completedFuture(
-                    StreamCopy.messages(stream, after, sequence -> leaveOut(engine, stream, sequence)));
+            return CompletableFuture.completedFuture(StreamCopy.messages(stream, after));
         } catch (StorageException e) {
             return CompletableFuture.failedFuture(e);
         }
-    }
-
-    /** A message cannot be read: the move waits while another replica may have it, and goes on without it otherwise. */
-    private boolean leaveOut(Engine engine, StreamMachine stream, long sequence) {
-        if (engine.replicated() && !engine.repairs().unmendable(stream.id())) {
-            return false;
-        }
-        if (sequence > leftOut.getOrDefault(stream.generation(), 0L)) {
-            leftOut.put(stream.generation(), sequence);
-            host.repairCounts().lost.increment();
-            LOG.error("stream {} moves without message {}, which no replica can read", stream.name(), sequence);
-        }
-        return true;
     }
 
     private static CompletionStage<byte[]> mending(Engine engine, int question, long id, long number, String file) {

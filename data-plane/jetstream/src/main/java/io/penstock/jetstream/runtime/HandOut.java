@@ -2,8 +2,11 @@ package io.penstock.jetstream.runtime;
 
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.ReplicatedLog;
+import io.penstock.storage.StorageException;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What only a leader may do that is sure that no other leads: hand messages out, and answer with what it has as the present
@@ -11,6 +14,11 @@ import java.util.LinkedHashSet;
  * the loop.
  */
 final class HandOut {
+    private static final Logger LOG = LoggerFactory.getLogger(HandOut.class);
+
+    /** How soon a message that could not be read is tried again. */
+    private static final long RETRY_NANOS = 5_000_000_000L;
+
     /** How soon the log is asked again. */
     private static final long PAUSE = 20_000_000L;
 
@@ -25,6 +33,11 @@ final class HandOut {
 
     /** Consumers that may have something to hand out. */
     private final LinkedHashSet<ConsumerRuntime> ready = new LinkedHashSet<>();
+
+    /** Consumers whose next message could not be read. */
+    private final LinkedHashSet<ConsumerRuntime> blocked = new LinkedHashSet<>();
+
+    private GroupLoop.Timer retry;
 
     private final ArrayDeque<Runnable> requests = new ArrayDeque<>();
     private GroupLoop.Timer timer;
@@ -45,6 +58,7 @@ final class HandOut {
 
     void forget(ConsumerRuntime consumer) {
         ready.remove(consumer);
+        blocked.remove(consumer);
     }
 
     boolean isEmpty() {
@@ -72,11 +86,35 @@ final class HandOut {
         ready.clear();
         for (ConsumerRuntime consumer : now) {
             if (log.holdsLease()) {
-                consumer.pump();
+                pump(consumer);
             } else {
                 ready(consumer);
             }
         }
+    }
+
+    /** A consumer whose next message cannot be read waits for its repair or loss, and does not hold up the others. */
+    private void pump(ConsumerRuntime consumer) {
+        try {
+            consumer.pump();
+        } catch (StorageException e) {
+            if (blocked.add(consumer)) {
+                LOG.warn("consumer {} waits: {}", consumer.subjectNames(), e.getMessage());
+            }
+            if (retry == null) {
+                retry = loop.schedule(RETRY_NANOS, this::retryBlocked);
+            }
+        }
+    }
+
+    /** Lets the consumers that could not read their next message try again. */
+    void retryBlocked() {
+        if (retry != null) {
+            retry.cancel();
+            retry = null;
+        }
+        blocked.forEach(this::ready);
+        blocked.clear();
     }
 
     /** Hands nothing out until {@link #resume}, or until this node leads anew. */
@@ -116,6 +154,7 @@ final class HandOut {
     void abandon() {
         paused = false;
         ready.clear();
+        blocked.clear();
         releaseRequests();
         if (timer != null) {
             timer.cancel();

@@ -215,6 +215,23 @@ public final class Host {
         return repairCounts;
     }
 
+    /** What health reports about damaged streams on this node, or null. */
+    public String damage() {
+        for (Engine engine : engines.values()) {
+            List<StoreFactory.StoredStream> unopened = engine.streams().unopened();
+            if (!unopened.isEmpty()) {
+                StoreFactory.StoredStream first = unopened.getFirst();
+                return "JetStream stream '" + first.account() + " > " + first.stream() + "' could not be recovered: "
+                        + first.damage();
+            }
+            String problem = engine.repairs().losses().problem();
+            if (problem != null) {
+                return problem;
+            }
+        }
+        return null;
+    }
+
     /** How other nodes are asked; before {@link #serve}. */
     public void reach(Peers way) {
         peers = way;

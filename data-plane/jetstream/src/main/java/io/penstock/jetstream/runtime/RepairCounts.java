@@ -26,7 +26,7 @@ public final class RepairCounts {
         return unmendable.sum();
     }
 
-    /** Messages that no replica could read, and that a stream left behind when it moved; counted by the source. */
+    /** Messages recorded as lost because no replica could read them; counted by the leader. */
     public long lost() {
         return lost.sum();
     }

@@ -7,6 +7,7 @@ import io.penstock.jetstream.state.ByteReader;
 import io.penstock.jetstream.state.ByteWriter;
 import io.penstock.jetstream.state.CheckResult;
 import io.penstock.jetstream.state.RecordType;
+import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.StreamSet;
 import io.penstock.storage.DamagedCopyException;
 import io.penstock.storage.store.StoreTransfer.Purpose;
@@ -61,6 +62,7 @@ final class Repairs {
 
     private final Engine engine;
     private final Succession succession;
+    private final Losses losses;
 
     /** Streams that are to be fetched. */
     private final LinkedHashMap<Long, Need> wanted = new LinkedHashMap<>();
@@ -85,6 +87,27 @@ final class Repairs {
     Repairs(Engine engine) {
         this.engine = engine;
         this.succession = new Succession(engine);
+        this.losses = new Losses(engine);
+    }
+
+    Losses losses() {
+        return losses;
+    }
+
+    /** A segment of a stream is damaged here. */
+    void damaged(long id, String file, String detail) {
+        if (engine.streams().get(id) == null) {
+            return;
+        }
+        engine.host().repairCounts().damaged.increment();
+        want(id, Purpose.MEND, detail + " in " + file);
+        losses.suspect(id, file);
+    }
+
+    /** Messages were removed as lost, so copies that were refused for their damage are worth another try. */
+    void lost(StreamMachine stream, long[] sequences) {
+        losses.recorded(stream, sequences);
+        wanted.values().forEach(need -> need.pause = 0);
     }
 
     void use(Copies way) {
@@ -107,6 +130,7 @@ final class Repairs {
             timer = engine.loop().schedule(CHECK_PAUSE, this::check);
         }
         succession.forget();
+        engine.loop().execute(losses::step);
         wanted.values().forEach(need -> need.pause = 0);
         go();
     }
@@ -261,11 +285,6 @@ final class Repairs {
     /** The streams that wait for a copy. */
     Set<Long> wanted() {
         return wanted.keySet();
-    }
-
-    /** Whether a stream is damaged here, and this node as its leader has looked for a sound replica in vain. */
-    boolean unmendable(long id) {
-        return succession.unmendable(id);
     }
 
     /** This node is about to lead: a stream that rests only for its copy serves, since there may be no better one. */

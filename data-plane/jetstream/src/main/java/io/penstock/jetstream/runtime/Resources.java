@@ -65,11 +65,15 @@ public final class Resources {
         return new Usage(memory, storage, reservedMemory, reservedStorage, streams, consumers);
     }
 
-    /** What all accounts use now, in streams led here. */
+    /** What all accounts use now, in streams led here. An account that is deleted or without JetStream reserves nothing. */
     public static Usage total(Host host) {
         Usage total = Usage.NONE;
         for (AccountRuntime account : host.accounts()) {
-            total = total.plus(usage(account));
+            Usage used = usage(account);
+            total = total.plus(
+                    account.client() != null
+                            ? used
+                            : new Usage(used.memory(), used.storage(), 0, 0, used.streams(), used.consumers()));
         }
         return total;
     }

@@ -133,8 +133,8 @@ final class Succession {
         search.unmendable = true;
         engine.host().repairCounts().unmendable.increment();
         LOG.error(
-                "group {}: stream {} is damaged and no replica at hand is sound; bring back one that is away, or delete"
-                        + " the messages that cannot be read. Until then copies of the stream lack them",
+                "group {}: stream {} is damaged and no replica at hand is sound; bring back one that is away, or"
+                        + " remove its node. Until then consumers and moves wait at the messages that cannot be read",
                 engine.group(),
                 engine.streams().get(id) == null ? id : engine.streams().get(id).name());
     }
@@ -149,7 +149,7 @@ final class Succession {
     }
 
     /** Whether the search for a sound replica of a stream has come to nothing. */
-    boolean unmendable(long id) {
+    private boolean unmendable(long id) {
         return searches.containsKey(id) && searches.get(id).unmendable;
     }
 

@@ -1,8 +1,11 @@
 package io.penstock.jetstream.state;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import org.agrona.collections.LongHashSet;
 
 /** Messages that carry a lifetime of their own, by the time they end; and those that never end. */
@@ -49,6 +52,16 @@ final class ExpiryIndex {
         }
         due.remove();
         return first.sequence;
+    }
+
+    /** Visits the sequences that {@link #poll} would take out first, and leaves them in. */
+    void peek(long now, int most, LongConsumer visitor) {
+        List<Due> taken = new ArrayList<>();
+        while (taken.size() < most && !due.isEmpty() && due.peek().at <= now) {
+            taken.add(due.remove());
+        }
+        due.addAll(taken);
+        taken.forEach(each -> visitor.accept(each.sequence));
     }
 
     void encode(ByteWriter out) {

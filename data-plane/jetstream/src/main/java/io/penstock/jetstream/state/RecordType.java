@@ -48,7 +48,9 @@ public enum RecordType {
     /** The cluster's metadata takes in a stream from before the node joined. Body: generation, version. */
     ADOPT(18),
     /** Stores all messages of an atomic batch or none. Body: see {@link BatchRecord}. */
-    PUBLISH_BATCH(19);
+    PUBLISH_BATCH(19),
+    /** Removes messages that no replica can read, and lists them as lost. Body: sequences. */
+    MESSAGES_LOST(22);
 
     private static final RecordType[] BY_CODE = new RecordType[32];
 

@@ -5,7 +5,6 @@ import io.penstock.storage.CorruptRecordException;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamState;
 import io.penstock.storage.StreamStore;
-import java.util.function.LongPredicate;
 
 /**
  * How a stream gets from one group to another, as bodies of records: first its messages piece by piece, while the stream
@@ -24,23 +23,15 @@ public final class StreamCopy {
     /**
      * The messages behind a sequence, as many as a record should carry; nothing when there are none.
      *
-     * @param leaveOut is asked about the sequence of a message that cannot be read; unless it agrees, that is thrown
+     * @throws CorruptRecordException when one of them is damaged
      */
-    public static byte[] messages(StreamMachine stream, long after, LongPredicate leaveOut) {
+    public static byte[] messages(StreamMachine stream, long after) {
         ByteWriter out = new ByteWriter(PIECE);
         StreamStore store = stream.store();
         for (long sequence = store.nextSequence(SubjectFilter.ALL, after + 1);
                 sequence > 0 && out.length() < PIECE;
                 sequence = store.nextSequence(SubjectFilter.ALL, sequence + 1)) {
-            StoredMessage m;
-            try {
-                m = store.load(sequence);
-            } catch (CorruptRecordException e) {
-                if (leaveOut.test(sequence)) {
-                    continue;
-                }
-                throw e;
-            }
+            StoredMessage m = store.load(sequence);
             out.varint(m.sequence()).varint(m.timestampNanos()).latin(m.subject());
             out.block(m.headers()).block(m.payload());
         }

@@ -13,6 +13,7 @@ import io.penstock.protocol.jetstream.RetentionPolicy;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StoreCompression;
 import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.storage.CorruptRecordException;
 import io.penstock.storage.StreamState;
 import io.penstock.storage.StreamStore;
 import java.io.IOException;
@@ -63,6 +64,7 @@ public final class StreamMachine implements Checkpointed {
     private long rolling;
 
     private final ExpiryIndex expiry = new ExpiryIndex();
+    private final LostSequences lost = new LostSequences();
     private final MessageIntake intake;
     private final StreamConsumers consumers = new StreamConsumers(this);
 
@@ -134,6 +136,7 @@ public final class StreamMachine implements Checkpointed {
         if (withMessages) {
             intake.decode(in);
             expiry.decode(in);
+            lost.decode(in);
         }
     }
 
@@ -150,6 +153,7 @@ public final class StreamMachine implements Checkpointed {
         if (withMessages) {
             intake.encode(out);
             expiry.encode(out);
+            lost.encode(out);
         }
     }
 
@@ -267,8 +271,7 @@ public final class StreamMachine implements Checkpointed {
     public boolean remove(long sequence, String subject, boolean erase) {
         String known = subject;
         if (known == null && events.wantsSubject(sequence)) {
-            var message = store.load(sequence);
-            known = message == null ? null : message.subject();
+            known = store.subjectOf(sequence);
         }
         if (!store.remove(sequence, erase)) {
             return false;
@@ -282,6 +285,20 @@ public final class StreamMachine implements Checkpointed {
         return true;
     }
 
+    /** Removes a message that cannot be read, and lists it as lost; answers whether it was held. */
+    boolean lose(long sequence) {
+        long size = store.storedSize(sequence);
+        boolean held = remove(sequence, null, false);
+        if (held) {
+            lost.add(sequence, size);
+        }
+        return held;
+    }
+
+    public LostSequences lost() {
+        return lost;
+    }
+
     /**
      * Removes messages; see {@link StreamStore#purge}. Answers how many. All below a sequence that is yet to come: the next
      * message gets that sequence, as nats-server has it.
@@ -292,6 +309,10 @@ public final class StreamMachine implements Checkpointed {
         boolean skips = filter.isAll() && keep == 0 && belowSequence > last + 1 && belowSequence <= LAST_SKIP;
         if (skips) {
             store.skip(belowSequence - 1, store.state().lastTimestampNanos());
+        }
+        if (filter.isAll() && keep == 0 && belowSequence == 0 && lost.count() > 0) {
+            lost.clear();
+            changed = true;
         }
         if (purged > 0 || skips) {
             events.purged();
@@ -306,7 +327,12 @@ public final class StreamMachine implements Checkpointed {
 
     /** When the next message ends; {@link Long#MAX_VALUE} when none does. */
     public long nextExpiry() {
-        return RetentionRules.nextExpiry(this);
+        try {
+            return RetentionRules.nextExpiry(this);
+        } catch (CorruptRecordException e) {
+            // The time of a damaged message is unknown. A tick is due, and deals with the damage.
+            return 0;
+        }
     }
 
     /** Takes over a configuration that was checked before. */
@@ -546,7 +572,9 @@ public final class StreamMachine implements Checkpointed {
 
     @Override
     public StreamStore.Checkpoint begin(long appliedIndex) {
-        StreamStore.Checkpoint checkpoint = checkpoints.beginCheckpoint(appliedIndex, encode());
+        // While the log is replayed, the state is that of the last checkpoint.
+        long index = Math.max(appliedIndex, checkpointIndex());
+        StreamStore.Checkpoint checkpoint = checkpoints.beginCheckpoint(index, encode());
         changed = false;
         checkpointFailed = false;
         return () -> {

@@ -10,6 +10,7 @@ import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.storage.DamagedMessageException;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StoreFactory;
 import io.penstock.storage.StreamStore;
@@ -17,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +33,9 @@ public final class StreamSet {
 
         /** A stream cannot be opened, or cannot follow the log any more. */
         default void streamDamaged(long id, String reason) {}
+
+        /** Messages that cannot be read were removed from a stream. */
+        default void messagesLost(StreamMachine stream, long[] sequences) {}
 
         /** A check of the replicas was applied. */
         default void checked(CheckResult result) {}
@@ -57,6 +62,9 @@ public final class StreamSet {
     private final Long2ObjectHashMap<StreamMachine> streams = new Long2ObjectHashMap<>();
     /** Streams that wait for a copy, by id. */
     private final Long2ObjectHashMap<Backlog> backlogs = new Long2ObjectHashMap<>();
+
+    /** Streams without replicas that cannot be opened, until a stream of the same name is created. */
+    private final List<StoreFactory.StoredStream> unopened = new ArrayList<>();
 
     private final PublishResult publishResult = new PublishResult();
     private final StoredBytes storedBytes = new StoredBytes();
@@ -86,12 +94,32 @@ public final class StreamSet {
                 if (replicated) {
                     backlogs.put(stored.incarnation(), new Backlog());
                     listener.streamDamaged(stored.incarnation(), stored.damage());
+                } else {
+                    unopened.add(stored);
                 }
                 continue;
             }
             StreamStore store = stores.open(stored);
             add(StreamMachine.recover(
                     stored.incarnation(), stored.account(), store, replicated ? null : stores::createInMemory));
+        }
+        streams.values().forEach(this::supersede);
+    }
+
+    /** Streams without replicas that cannot be opened. */
+    public List<StoreFactory.StoredStream> unopened() {
+        return List.copyOf(unopened);
+    }
+
+    /** Stops missing an earlier stream of the same name that could not be opened. */
+    private void supersede(StreamMachine stream) {
+        for (StoreFactory.StoredStream old : unopened()) {
+            if (old.incarnation() <= stream.id()
+                    && old.account().equals(stream.account())
+                    && old.stream().equals(stream.config().name())) {
+                unopened.remove(old);
+                stores.forget(old.incarnation());
+            }
         }
     }
 
@@ -148,6 +176,8 @@ public final class StreamSet {
             return GONE;
         }
         if (index <= stream.checkpointIndex() && type != RecordType.STREAM_DELETE) {
+            // The log was not released up to this checkpoint, perhaps because its fsync failed. It is written again.
+            stream.touched();
             return null;
         }
         if (stream.failure() != null && type != RecordType.STREAM_DELETE) {
@@ -289,7 +319,7 @@ public final class StreamSet {
     private static boolean taken(Phase phase, RecordType type) {
         return switch (type) {
             case STREAM_DELETE, FENCE, UNFENCE -> true;
-            case STREAM_UPDATE -> phase != Phase.IMPORTING;
+            case STREAM_UPDATE, MESSAGES_LOST -> phase != Phase.IMPORTING;
             case IMPORT, IMPORT_END -> phase == Phase.IMPORTING;
             default -> phase == Phase.SERVING;
         };
@@ -315,6 +345,7 @@ public final class StreamSet {
         if (in.hasMore() && in.bool()) {
             machine.phase(Phase.IMPORTING);
         }
+        supersede(machine);
         add(machine);
         return machine;
     }
@@ -358,10 +389,8 @@ public final class StreamSet {
             }
             case CONSUMER_RESET -> stream.resetConsumer((int) in.varint(), in.varint());
             case CONSUMER_PAUSE -> pause(stream, in.text(), in.varint());
-            case TICK -> {
-                stream.expire(now);
-                yield true;
-            }
+            case TICK -> expire(stream, now);
+            case MESSAGES_LOST -> lose(stream, in);
             case IMPORT -> {
                 StreamCopy.takeMessages(stream, in);
                 yield true;
@@ -386,6 +415,46 @@ public final class StreamSet {
             }
             default -> throw new IllegalStateException("record " + type + " in the wrong place");
         };
+    }
+
+    /** Without replicas there is no other copy to wait for, so a damaged message that expiry meets is lost at once. */
+    private boolean expire(StreamMachine stream, long now) {
+        LongStream.Builder lost = LongStream.builder();
+        try {
+            while (true) {
+                try {
+                    stream.expire(now);
+                    return true;
+                } catch (DamagedMessageException e) {
+                    if (replicated || !stream.store().isDamaged(e.sequence())) {
+                        throw e;
+                    }
+                    stream.lose(e.sequence());
+                    lost.add(e.sequence());
+                }
+            }
+        } finally {
+            reportLost(stream, lost);
+        }
+    }
+
+    private boolean lose(StreamMachine stream, ByteReader in) {
+        LongStream.Builder lost = LongStream.builder();
+        while (in.hasMore()) {
+            long sequence = in.varint();
+            if (stream.lose(sequence)) {
+                lost.add(sequence);
+            }
+        }
+        reportLost(stream, lost);
+        return true;
+    }
+
+    private void reportLost(StreamMachine stream, LongStream.Builder lost) {
+        long[] sequences = lost.build().toArray();
+        if (sequences.length > 0) {
+            listener.messagesLost(stream, sequences);
+        }
     }
 
     private static StreamMachine update(StreamMachine stream, ByteReader in) {

@@ -29,9 +29,57 @@ public record StreamStateInfo(
         @JsonProperty("deleted") @JsonInclude(JsonInclude.Include.NON_EMPTY)
         List<Long> deleted,
 
+        @JsonProperty("lost") @JsonInclude(JsonInclude.Include.NON_NULL)
+        LostMessages lost,
+
         @JsonProperty("consumer_count") long consumerCount) {
     /** Absent values become their defaults. */
     public StreamStateInfo {
         deleted = deleted == null ? List.of() : List.copyOf(deleted);
+    }
+
+    /** A stream that has lost nothing. */
+    public StreamStateInfo(
+            long messages,
+            long bytes,
+            long firstSeq,
+            Instant firstTs,
+            long lastSeq,
+            Instant lastTs,
+            long numSubjects,
+            Map<String, Long> subjects,
+            long numDeleted,
+            List<Long> deleted,
+            long consumerCount) {
+        this(
+                messages,
+                bytes,
+                firstSeq,
+                firstTs,
+                lastSeq,
+                lastTs,
+                numSubjects,
+                subjects,
+                numDeleted,
+                deleted,
+                null,
+                consumerCount);
+    }
+
+    /** The same state with these losses; null for none. */
+    public StreamStateInfo withLost(LostMessages losses) {
+        return new StreamStateInfo(
+                messages,
+                bytes,
+                firstSeq,
+                firstTs,
+                lastSeq,
+                lastTs,
+                numSubjects,
+                subjects,
+                numDeleted,
+                deleted,
+                losses,
+                consumerCount);
     }
 }

@@ -32,8 +32,20 @@ final class BlockLoader {
             block.sealed = true;
         } else if (!block.sealed) {
             reopen(context, block);
+        } else {
+            checkLength(context, block);
         }
         return block;
+    }
+
+    private static void checkLength(StoreContext context, FileBlock block) throws IOException {
+        try (DiskFile file = context.disk.openRead(block.path)) {
+            long size = file.size();
+            if (size < block.fileBytes()) {
+                context.events.damaged(
+                        block.path.toString(), size, "the file ends early; it should have " + block.fileBytes());
+            }
+        }
     }
 
     private static void reopen(StoreContext context, FileBlock block) throws IOException {

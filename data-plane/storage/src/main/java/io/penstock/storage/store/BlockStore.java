@@ -136,18 +136,39 @@ abstract class BlockStore implements StreamStore {
         return firstTimestamp;
     }
 
-    @Override
-    public StoredMessage load(long sequence) {
+    /** The block in whose range a sequence lies, or null. */
+    final Block blockOf(long sequence) {
         if (sequence < first || sequence > last || messages == 0) {
             return null;
         }
         int at = search.blockAt(sequence);
-        if (at < 0) {
+        return at < 0 ? null : blocks.get(at);
+    }
+
+    @Override
+    public StoredMessage load(long sequence) {
+        Block block = blockOf(sequence);
+        int ordinal = block == null ? -1 : block.liveOrdinal(sequence);
+        return ordinal < 0 ? null : block.messageAt(ordinal);
+    }
+
+    @Override
+    public String subjectOf(long sequence) {
+        Block block = blockOf(sequence);
+        int ordinal = block == null ? -1 : block.liveOrdinal(sequence);
+        if (ordinal < 0) {
             return null;
         }
-        Block block = blocks.get(at);
-        int ordinal = block.liveOrdinal(sequence);
-        return ordinal < 0 ? null : block.messageAt(ordinal);
+        block.require();
+        Subject subject = block.subjects[ordinal];
+        return subject == null ? "" : subject.name;
+    }
+
+    @Override
+    public long storedSize(long sequence) {
+        Block block = blockOf(sequence);
+        int ordinal = block == null ? -1 : block.liveOrdinal(sequence);
+        return ordinal < 0 ? 0 : block.sizeAt(ordinal);
     }
 
     @Override

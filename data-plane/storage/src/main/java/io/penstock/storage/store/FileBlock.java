@@ -1,6 +1,6 @@
 package io.penstock.storage.store;
 
-import io.penstock.storage.CorruptRecordException;
+import io.penstock.storage.DamagedMessageException;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StoredMessage;
 import java.io.EOFException;
@@ -18,6 +18,12 @@ final class FileBlock extends Block {
 
     /** Positions are kept with one bit beside them. */
     static final int MAX_LENGTH = 1 << 30;
+
+    /** The record does not match its checksum or its sequence. */
+    private static final int MISMATCH = -1;
+
+    /** The file is missing or ends before the record does. */
+    private static final int CUT = -2;
 
     private final FileStreamStore store;
     private final StoreContext context;
@@ -223,24 +229,38 @@ final class FileBlock extends Block {
 
     /** Reads a record from the file and verifies it; answers its offset in the window. */
     int readSound(int ordinal) {
+        int at = read(ordinal);
+        if (at >= 0) {
+            return at;
+        }
+        long sequence = sequenceAt(ordinal);
+        String detail =
+                (at == CUT ? "the file is missing or ends early" : "checksum does not match") + ", message " + sequence;
+        context.events.damaged(path.toString(), position(ordinal), detail);
+        throw new DamagedMessageException(path.toString(), position(ordinal), detail, sequence);
+    }
+
+    /** Whether a record can be read neither from memory nor from the file. Reports nothing. */
+    boolean isDamaged(int ordinal) {
         require();
-        int position = position(ordinal);
+        return (tail == null || !tail.holds(position(ordinal))) && read(ordinal) < 0;
+    }
+
+    /** The record's offset in the window, or {@link #MISMATCH} or {@link #CUT}. */
+    private int read(int ordinal) {
+        require();
         int size = recordLength(ordinal);
-        String detail;
         try {
-            int at = context.windows.read(this, position, size);
+            int at = context.windows.read(this, position(ordinal), size);
             byte[] bytes = context.windows.bytes();
-            if (RecordFormat.sound(bytes, at, size, crc) && RecordFormat.sequence(bytes, at) == sequenceAt(ordinal)) {
-                return at;
-            }
-            detail = "checksum does not match, message " + sequenceAt(ordinal);
+            boolean sound =
+                    RecordFormat.sound(bytes, at, size, crc) && RecordFormat.sequence(bytes, at) == sequenceAt(ordinal);
+            return sound ? at : MISMATCH;
         } catch (EOFException | NoSuchFileException e) {
-            detail = "the file is missing or ends early, message " + sequenceAt(ordinal);
+            return CUT;
         } catch (IOException e) {
             throw new StorageException("cannot read " + path + ": " + e.getMessage(), e);
         }
-        context.events.damaged(path.toString(), position, detail);
-        throw new CorruptRecordException(path.toString(), position, detail);
     }
 
     @Override
@@ -257,19 +277,28 @@ final class FileBlock extends Block {
         }
         int position = position(ordinal);
         int size = recordLength(ordinal);
+        if (size < RecordFormat.HEADER) {
+            // A rebuilt index has no place for this record.
+            erased(ordinal);
+            return;
+        }
         try {
             byte[] record = new byte[size];
-            context.handles.get(path, false).readFully(ByteBuffer.wrap(record), position);
+            int present = context.handles.get(path, false).readUpTo(ByteBuffer.wrap(record), position);
             if (RecordFormat.length(record, 0) != size) {
                 Bytes.putInt(record, 0, size);
             }
             RecordFormat.erase(record, 0, crc);
-            context.handles.get(path, false).writeFully(ByteBuffer.wrap(record), position);
+            context.handles.get(path, false).writeFully(ByteBuffer.wrap(record, 0, present), position);
             unforced = true;
             context.windows.invalidate(this);
             if (tail != null) {
                 tail.replace(position, record);
             }
+            erased(ordinal);
+        } catch (EOFException | NoSuchFileException e) {
+            // The file is lost, so there is nothing to overwrite.
+            store.requireDirectory();
             erased(ordinal);
         } catch (IOException e) {
             throw new StorageException("cannot erase in " + path + ": " + e.getMessage(), e);

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.LongStream;
 
 /**
  * The messages of a stream in segment files of one directory: {@code <number>.seg} with the records, {@code <number>.idx}
@@ -370,6 +371,46 @@ final class FileStreamStore extends BlockStore {
             }
         }
         return damaged;
+    }
+
+    @Override
+    public boolean isDamaged(long sequence) {
+        Block block = blockOf(sequence);
+        int ordinal = block == null ? -1 : block.liveOrdinal(sequence);
+        if (ordinal < 0 || !((FileBlock) block).isDamaged(ordinal)) {
+            return false;
+        }
+        requireDirectory();
+        return true;
+    }
+
+    @Override
+    public long[] damagedIn(String segment, int most) {
+        LongStream.Builder found = LongStream.builder();
+        for (Block block : blocks) {
+            FileBlock file = (FileBlock) block;
+            if (!file.path.toString().equals(segment)) {
+                continue;
+            }
+            // A window may have been read before the damage, or during a passing fault.
+            context.windows.invalidate(file);
+            int count = 0;
+            for (int i = file.nextLive(0); i < file.count && count < most; i = file.nextLive(i + 1)) {
+                if (file.isDamaged(i)) {
+                    found.add(file.sequenceAt(i));
+                    count++;
+                }
+            }
+        }
+        requireDirectory();
+        return found.build().toArray();
+    }
+
+    /** Files are not lost while their directory is only renamed or unmounted. */
+    void requireDirectory() {
+        if (!context.disk.isDirectory(directory)) {
+            throw new StorageException(directory + " is gone, renamed or unmounted: put it back");
+        }
     }
 
     /** Reads a whole file; null when it is missing. */

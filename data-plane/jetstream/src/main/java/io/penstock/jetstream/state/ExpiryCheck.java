@@ -1,0 +1,54 @@
+package io.penstock.jetstream.state;
+
+import io.penstock.protocol.SubjectFilter;
+import io.penstock.storage.CorruptRecordException;
+import io.penstock.storage.StoredMessage;
+
+/**
+ * Lets the leader of a replicated stream read the messages that a tick will read, before it proposes the tick.
+ *
+ * <p>A replica that cannot apply a tick stops until it has a copy from another. If the same message were damaged on all
+ * replicas, all would stop. With this check the tick waits until the message is repaired or recorded as lost.
+ */
+public final class ExpiryCheck {
+    /** The tick gets a later time than the check. */
+    private static final long MARGIN_NANOS = 100_000_000L;
+
+    /** Well above what one tick reads. */
+    private static final int MOST = 11_000;
+
+    private final StreamMachine stream;
+
+    /** Messages below this sequence have been read. */
+    private long next;
+
+    public ExpiryCheck(StreamMachine stream) {
+        this.stream = stream;
+    }
+
+    /** Whether a tick may be proposed now. The store reports the damage when it may not. */
+    public boolean passes(long now) {
+        try {
+            stream.expiry().peek(now + MARGIN_NANOS, MOST, stream.store()::load);
+            if (stream.config().maxAge() > 0) {
+                readOldest(now + MARGIN_NANOS - stream.config().maxAge());
+            }
+            return true;
+        } catch (CorruptRecordException e) {
+            return false;
+        }
+    }
+
+    private void readOldest(long horizon) {
+        for (int left = MOST; left > 0; ) {
+            StoredMessage message = stream.store().next(SubjectFilter.ALL, next);
+            if (message == null || message.timestampNanos() > horizon) {
+                return;
+            }
+            next = message.sequence() + 1;
+            if (!stream.expiry().isEndless(message.sequence())) {
+                left--;
+            }
+        }
+    }
+}

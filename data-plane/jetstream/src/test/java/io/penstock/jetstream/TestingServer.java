@@ -1,0 +1,84 @@
+package io.penstock.jetstream;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.broker.internal.InternalClient;
+import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.storage.disk.Disk;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/** A whole JetStream on its own threads, outside a cluster, with one account, on a disk that the test controls. */
+final class TestingServer implements AutoCloseable {
+    static final Path STORE = Path.of("/js");
+
+    final JetStream jetStream;
+    private final InternalClient client = locked(new TestingInternalClient("A"));
+    private int inboxes;
+
+    TestingServer(Disk disk) {
+        jetStream = JetStream.start(
+                JetStreamOptions.builder(STORE, "n1").disk(disk).build(),
+                listener -> listener.accountEnabled("A", client, TestingNode.UNLIMITED));
+        // Waits for the loop, which has enabled the account by then.
+        jetStream.sums();
+    }
+
+    /** The test and the loop use the client at the same time. */
+    private static InternalClient locked(InternalClient inner) {
+        InvocationHandler handler = (proxy, method, arguments) -> {
+            synchronized (inner) {
+                return method.invoke(inner, arguments);
+            }
+        };
+        return (InternalClient) Proxy.newProxyInstance(
+                InternalClient.class.getClassLoader(), new Class<?>[] {InternalClient.class}, handler);
+    }
+
+    /** Sends a request; its replies arrive in the queue. */
+    BlockingQueue<Message> send(String subject, String payload) {
+        BlockingQueue<Message> replies = new LinkedBlockingQueue<>();
+        String inbox = "_INBOX." + ++inboxes;
+        client.subscribe(inbox, message -> replies.add(Message.of(message)));
+        client.publish(subject, inbox, new byte[0], payload.getBytes(UTF_8));
+        return replies;
+    }
+
+    static Message next(BlockingQueue<Message> replies) throws InterruptedException {
+        Message message = replies.poll(60, TimeUnit.SECONDS);
+        if (message == null) {
+            throw new AssertionError("no reply");
+        }
+        return message;
+    }
+
+    JsonNode request(String subject, String payload) throws InterruptedException {
+        return TestingNode.json(next(send(subject, payload)));
+    }
+
+    /** Takes a round of checkpoints; answers whether all is durable. */
+    boolean checkpoint() throws Exception {
+        return jetStream.checkpoint().get(60, TimeUnit.SECONDS);
+    }
+
+    /** Repeats a question until it holds; each one waits for the loop. */
+    static void await(Callable<Boolean> condition) throws Exception {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
+        while (!condition.call()) {
+            if (System.nanoTime() - end > 0) {
+                throw new AssertionError("the condition never held");
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        jetStream.close();
+    }
+}
