@@ -50,7 +50,13 @@ public enum RecordType {
     /** Stores all messages of an atomic batch or none. Body: see {@link BatchRecord}. */
     PUBLISH_BATCH(19),
     /** Removes messages that no replica can read, and lists them as lost. Body: sequences. */
-    MESSAGES_LOST(22);
+    MESSAGES_LOST(22),
+    /** As {@link #PUBLISH}, for a message whose headers {@link LegacyHeaders} would misread. */
+    PUBLISH_V2(24),
+    /** As {@link #PUBLISH_BATCH}, for a batch with such a message. */
+    PUBLISH_BATCH_V2(25),
+    /** As {@link #TICK}, but an expired purge of a key leaves no marker. For streams with delete markers. */
+    TICK_V2(26);
 
     private static final RecordType[] BY_CODE = new RecordType[32];
 

@@ -385,10 +385,8 @@ public final class StreamMachine implements Checkpointed {
     /** How long a delivery may stay unanswered, nanoseconds; {@code deliveries} counts from 1. */
     public static long consumerWait(ConsumerState consumer, int deliveries) {
         ConsumerConfig c = consumer.config();
-        if (c.backoff().isEmpty()) {
-            return c.ackWait();
-        }
-        return c.backoff().get(Math.min(deliveries, c.backoff().size()) - 1);
+        int step = Math.min(deliveries, c.backoff().size());
+        return Math.min(c.backoff().isEmpty() ? c.ackWait() : c.backoff().get(step - 1), GoTime.LONGEST_WAIT);
     }
 
     public ConsumerState consumer(String name) {
@@ -498,6 +496,10 @@ public final class StreamMachine implements Checkpointed {
 
     ExpiryIndex expiry() {
         return expiry;
+    }
+
+    MessageIntake intake() {
+        return intake;
     }
 
     String lastMessageId() {

@@ -188,8 +188,9 @@ public final class StreamSet {
         }
         try {
             return switch (type) {
-                case PUBLISH -> publish(stream, now, in);
-                case PUBLISH_BATCH -> stream.publishBatch(now, BatchRecord.read(in));
+                case PUBLISH, PUBLISH_V2 -> publish(stream, type == RecordType.PUBLISH, now, in);
+                case PUBLISH_BATCH, PUBLISH_BATCH_V2 ->
+                    stream.publishBatch(now, BatchRecord.read(in, type == RecordType.PUBLISH_BATCH));
                 case STREAM_DELETE -> delete(stream);
                 default -> change(type, stream, now, in);
             };
@@ -359,20 +360,22 @@ public final class StreamSet {
         return true;
     }
 
-    private PublishResult publish(StreamMachine stream, long now, ByteReader in) {
+    private PublishResult publish(StreamMachine stream, boolean legacy, long now, ByteReader in) {
         String subject = in.latin();
         int headersLength = in.length();
         int headersOffset = in.position();
         int payloadOffset = headersOffset + headersLength;
-        stream.publish(
-                now,
-                subject,
-                in.array(),
-                headersOffset,
-                headersLength,
-                payloadOffset,
-                in.end() - payloadOffset,
-                publishResult);
+        stream.intake()
+                .publish(
+                        legacy,
+                        now,
+                        subject,
+                        in.array(),
+                        headersOffset,
+                        headersLength,
+                        payloadOffset,
+                        in.end() - payloadOffset,
+                        publishResult);
         return publishResult;
     }
 
@@ -389,7 +392,7 @@ public final class StreamSet {
             }
             case CONSUMER_RESET -> stream.resetConsumer((int) in.varint(), in.varint());
             case CONSUMER_PAUSE -> pause(stream, in.text(), in.varint());
-            case TICK -> expire(stream, now);
+            case TICK, TICK_V2 -> expire(stream, now, type == RecordType.TICK);
             case MESSAGES_LOST -> lose(stream, in);
             case IMPORT -> {
                 StreamCopy.takeMessages(stream, in);
@@ -418,12 +421,12 @@ public final class StreamSet {
     }
 
     /** Without replicas there is no other copy to wait for, so a damaged message that expiry meets is lost at once. */
-    private boolean expire(StreamMachine stream, long now) {
+    private boolean expire(StreamMachine stream, long now, boolean legacy) {
         LongStream.Builder lost = LongStream.builder();
         try {
             while (true) {
                 try {
-                    stream.expire(now);
+                    RetentionRules.expire(stream, now, legacy);
                     return true;
                 } catch (DamagedMessageException e) {
                     if (replicated || !stream.store().isDamaged(e.sequence())) {
