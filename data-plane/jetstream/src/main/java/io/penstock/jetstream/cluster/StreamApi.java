@@ -52,6 +52,7 @@ final class StreamApi {
     private final Standing standing;
     private final Nodes nodes;
     private final StreamGroups placing;
+    private final Newcomers newcomers;
 
     /** Changes of an account's streams that wait for the one before them. */
     private final Map<String, ArrayDeque<Runnable>> waiting = new HashMap<>();
@@ -72,6 +73,8 @@ final class StreamApi {
         this.standing = standing;
         this.nodes = nodes;
         this.placing = placing;
+        this.newcomers =
+                new Newcomers(machine, board, peers, host.loop(), host.options().serverName());
     }
 
     boolean handle(ApiCall call, String[] tokens) throws InvalidJsonException {
@@ -131,8 +134,8 @@ final class StreamApi {
     private boolean led(ApiCall call, String type, Answer answer) throws InvalidJsonException {
         if (machine.leading() && !machine.ledAt(call.heard())) {
             return true;
-        } else if (machine.leading() && !machine.sure()) {
-            // Another may lead already; it answers then.
+        } else if (machine.leading() && (!machine.sure() || awaitsNodes(type))) {
+            // Another may lead already; it answers then. Or placement is about to know more nodes.
             host.loop().schedule(UNSURE_NANOS, () -> ledNow(call, type, answer));
         } else if (machine.leading()) {
             try {
@@ -144,6 +147,11 @@ final class StreamApi {
             complainWithoutLeader(call, type);
         }
         return true;
+    }
+
+    /** Clients take an answer to INFO as the sign that streams can be made, so it waits as a creation does. */
+    private boolean awaitsNodes(String type) {
+        return (type.equals("account_info_response") || type.equals("stream_create_response")) && newcomers.expected();
     }
 
     /** Who takes a stale list gets it from every node's own metadata while nobody leads that. */

@@ -180,7 +180,7 @@ public final class ConsumerRuntime {
         undelivered.forget();
         List<PendingSet.Entry> lost = new ArrayList<>();
         for (PendingSet.Entry e = live.pending().first(); e != null; e = e.next()) {
-            if (stream.machine().store().load(e.streamSequence()) == null) {
+            if (stream.machine().store().subjectOf(e.streamSequence()) == null) {
                 lost.add(e);
             }
         }
