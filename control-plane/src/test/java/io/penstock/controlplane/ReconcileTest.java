@@ -10,6 +10,7 @@ import io.penstock.controlplane.testing.Await;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.Tenant;
 import io.penstock.controlplane.testing.TestingAccountService;
+import io.penstock.controlplane.web.SubjectPatterns;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import java.time.Duration;
@@ -78,6 +79,10 @@ class ReconcileTest extends ApiTest {
         JsonNode template = accountService.group(tenant.group()).template();
         assertThat(template.at("/publish/allow/0").asText()).isEqualTo("orders.>");
         assertThat(template.at("/publish/deny").toString()).contains("$SYS.REQ.CLAIMS.>");
+        for (JsonNode denied : template.at("/publish/deny")) {
+            assertThat(List.of("$SYS.REQ.SERVER.PING.CONNZ", "$SYS.REQ.ACCOUNT.PING.CONNZ"))
+                    .noneMatch(subject -> SubjectPatterns.isWithin(subject, denied.asText()));
+        }
         assertThat(template.at("/subscribe/deny").toString()).contains("$SYS.>");
     }
 

@@ -55,8 +55,8 @@ public class GroupScopes {
     }
 
     /**
-     * `$SYS` stays closed. An open publish list is spelled out, since a deny of `$SYS.>` would also close the client's question
-     * about itself.
+     * `$SYS` stays closed but for a client's questions about itself and its account, such as `$SYS.REQ.SERVER.PING.CONNZ`. A
+     * deny list has no exceptions, so it names what changes something. The broker answers nothing else in a tenant's account.
      */
     private ObjectNode permission(SubjectPermission given, boolean publish) {
         ObjectNode out = json.createObjectNode();
@@ -66,8 +66,10 @@ public class GroupScopes {
             for (String closed : List.of(
                     "$SYS.ACCOUNT.>",
                     "$SYS.SERVER.>",
-                    "$SYS.REQ.SERVER.>",
-                    "$SYS.REQ.ACCOUNT.>",
+                    "$SYS.REQ.SERVER.*.KICK",
+                    "$SYS.REQ.SERVER.*.LDM",
+                    "$SYS.REQ.SERVER.*.RELOAD",
+                    "$SYS.REQ.ACCOUNT.*.CLAIMS.>",
                     "$SYS.REQ.CLAIMS.>",
                     "$SYS.DEBUG.>")) {
                 deny.add(closed);

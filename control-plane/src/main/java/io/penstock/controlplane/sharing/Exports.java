@@ -102,6 +102,7 @@ public class Exports {
         ExportResource.Export before = view(row);
         AccountEntity account = accounts.get(scope, row.accountId);
         row.name = patch.name() == null ? row.name : patch.name();
+        String subject = row.subject;
         row.subject = patch.subject() == null ? row.subject : patch.subject();
         row.description =
                 raw.has("description") ? (patch.description() == null ? "" : patch.description()) : row.description;
@@ -117,9 +118,10 @@ public class Exports {
         }
         row.allowTrace = patch.allowTrace() == null ? row.allowTrace : patch.allowTrace();
         row.advertise = patch.advertise() == null ? row.advertise : patch.advertise();
+        // An overlap that an earlier release allowed does not stop changes of other fields.
         SharingRules.check(
                 row,
-                exports.ofAccount(row.accountId),
+                subject.equals(row.subject) ? List.of() : exports.ofAccount(row.accountId),
                 accountViews.limits(account).wildcardExports());
         row.updatedAt = clock.instant();
         row.generation = accountTouch.touch(scope.orgId(), row.accountId);

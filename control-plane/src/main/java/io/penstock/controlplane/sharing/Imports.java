@@ -245,6 +245,8 @@ public class Imports {
         ImportResource.Import before = view(scope, row);
         row.generation = accountTouch.touch(scope.orgId(), row.accountId);
         String subject = row.subject;
+        String local = row.local();
+        boolean byShare = row.shareId != null;
         row.name = patch.name() == null ? row.name : patch.name();
         row.subject = patch.subject() == null ? row.subject : patch.subject();
         row.localSubject = raw.has("local_subject") ? patch.localSubject() : row.localSubject;
@@ -258,7 +260,10 @@ public class Imports {
         } else if (!subject.equals(row.subject)) {
             recheck(scope, account, row);
         }
-        SharingRules.check(row, imports.ofAccount(row.accountId));
+        // An overlap that an earlier release allowed does not stop changes of other fields. A new token can bring an
+        // import whose share has ended back into the claims, so that is checked.
+        boolean same = subject.equals(row.subject) && local.equals(row.local()) && !(byShare && row.shareId == null);
+        SharingRules.check(row, same ? List.of() : imports.ofAccount(row.accountId));
         refuseCircle(row);
         row.updatedAt = clock.instant();
         imports.flush();

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.sharing;
 
+import io.penstock.claims.ShareOverlap;
 import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.ProblemException;
 import io.penstock.controlplane.web.ProblemException.InvalidParameter;
@@ -48,12 +49,7 @@ final class SharingRules {
     }
 
     private static boolean meet(ExportEntity one, ExportEntity other) {
-        if (!one.type.equals(other.type)) {
-            return false;
-        }
-        boolean nested = SubjectPatterns.isWithin(one.subject, other.subject)
-                || SubjectPatterns.isWithin(other.subject, one.subject);
-        return one.subject.equals(other.subject) || ("service".equals(one.type) && nested);
+        return one.type.equals(other.type) && ShareOverlap.ofExports(one.subject, other.subject);
     }
 
     private static void tokenPosition(ExportEntity row, List<InvalidParameter> wrong) {
@@ -91,7 +87,23 @@ final class SharingRules {
                         "overlap",
                         row.local() + " is imported from that account by " + other.name + " already");
             }
+            if (servicesMeet(row, other)) {
+                throw ProblemException.invalidField(
+                        ErrorCode.SUBJECT_OVERLAP,
+                        "local_subject",
+                        "overlap",
+                        row.local() + " meets " + other.local() + " of the import " + other.name
+                                + " from that account");
+            }
         }
+    }
+
+    private static boolean servicesMeet(ImportEntity one, ImportEntity other) {
+        return !other.id.equals(one.id)
+                && "service".equals(one.type)
+                && "service".equals(other.type)
+                && other.remotePublicKey.equals(one.remotePublicKey)
+                && ShareOverlap.ofServiceImports(one.local(), other.local());
     }
 
     /** Uses every wildcard of the subject once, by `*` in order or by `$1`. */

@@ -78,6 +78,7 @@ public class AccountService {
         accounts.persistAndFlush(account);
         groups.createManagementGroup(account);
         AccountClaims _ = claims.build(account);
+        claims.requirePortable(account, null);
         audit.append(
                 statement,
                 "account.created",
@@ -101,9 +102,11 @@ public class AccountService {
         if (same) {
             return new Put(false, account.syncState() != SyncState.SYNCED);
         }
+        AccountSpec before = specs.of(account);
         take(account, spec);
         account.revision++;
         AccountClaims _ = claims.build(account);
+        claims.requirePortable(account, before);
         audit.append(
                 statement,
                 "account.changed",

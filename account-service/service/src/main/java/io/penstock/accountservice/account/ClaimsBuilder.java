@@ -21,7 +21,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jboss.logging.Logger;
 
 /** The claims an account should have now, from everything the database knows. Call in a transaction. */
@@ -52,13 +52,44 @@ public class ClaimsBuilder {
         AccountClaims claims = ClaimsFactory.account(
                 account.publicKey, specs.of(account), signingKeys(account), revoked, this::publicKeyOf);
         ValidationResults results = claims.validate(clock.instant());
-        if (results.isBlocking(false)) {
-            throw ProblemException.invalid(results.issues().stream()
-                    .filter(ValidationResults.Issue::blocking)
-                    .map(ValidationResults.Issue::description)
-                    .collect(Collectors.joining("; ")));
-        }
+        refuse(Stream.concat(
+                        results.issues().stream()
+                                .filter(ValidationResults.Issue::blocking)
+                                .map(ValidationResults.Issue::description),
+                        results.mistakes().stream())
+                .toList());
         return claims;
+    }
+
+    /**
+     * Refuses a wish for which nats-server would refuse the account. What an earlier release signed for this account may
+     * stay, so that its revocations and other changes still reach the broker.
+     *
+     * @param before the wish in force, null for a new account
+     */
+    void requirePortable(AccountEntity account, AccountSpec before) {
+        List<String> added = new ArrayList<>(unportable(account, specs.of(account)));
+        if (before != null && !added.isEmpty()) {
+            added.removeAll(unportable(account, before));
+        }
+        refuse(added);
+    }
+
+    private List<String> unportable(AccountEntity account, AccountSpec spec) {
+        return ClaimsFactory.account(account.publicKey, spec, List.of(), Map.of(), this::publicKeyOrId)
+                .validate(clock.instant())
+                .unportable();
+    }
+
+    private String publicKeyOrId(String accountId) {
+        AccountEntity other = accounts.findById(accountId);
+        return other == null ? accountId : other.publicKey;
+    }
+
+    private static void refuse(List<String> findings) {
+        if (!findings.isEmpty()) {
+            throw ProblemException.invalid(String.join("; ", findings));
+        }
     }
 
     /** A suspended account keeps the control plane's own key alone: the tenant's users no longer have an issuer. */
@@ -75,7 +106,10 @@ public class ClaimsBuilder {
             for (KeyVersionEntity version : groups.versions(group)) {
                 if (version.state != KeyState.REMOVED && isKept(group, version)) {
                     keys.add(ClaimsFactory.signingKey(
-                            version.publicKey, group.role, group.description, specs.of(group)));
+                            version.publicKey,
+                            ManagementGroup.signedRole(group.role, group.internal),
+                            group.description,
+                            specs.of(group)));
                 }
             }
         }

@@ -36,4 +36,12 @@ public final class ManagementGroup {
             false);
 
     private ManagementGroup() {}
+
+    /**
+     * The role of a group as it stands in the claims. The broker knows the control plane by {@link #ROLE}, and tenants
+     * choose the roles of their groups, so such a group gets a suffix.
+     */
+    static String signedRole(String role, boolean internal) {
+        return !internal && role.equals(ROLE) ? role + "-tenant" : role;
+    }
 }
