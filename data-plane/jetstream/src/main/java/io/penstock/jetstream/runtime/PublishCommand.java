@@ -3,6 +3,7 @@ package io.penstock.jetstream.runtime;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.jetstream.state.BatchPart;
 import io.penstock.jetstream.state.ByteWriter;
+import io.penstock.jetstream.state.LegacyHeaders;
 import io.penstock.jetstream.state.PublishResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamSet;
@@ -61,6 +62,9 @@ final class PublishCommand implements Incoming {
         byte[] record = out.array();
         if (headers > 0) {
             message.copyHeaders(record, headersAt);
+            if (!LegacyHeaders.agree(record, headersAt, headers)) {
+                record[0] = (byte) RecordType.PUBLISH_V2.code();
+            }
         }
         if (payload > 0) {
             message.copyPayload(record, payloadAt);
