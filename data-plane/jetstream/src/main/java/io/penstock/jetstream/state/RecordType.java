@@ -21,6 +21,8 @@ public enum RecordType {
     PUBLISH(4),
     /** Removes messages. Body: count, patterns; sequence below which; how many to keep. */
     PURGE(5),
+    /** Stores consecutive messages of a fast batch, each on its own. Body: see {@link FastBatchRecord}. */
+    PUBLISH_FAST(20),
     /** Removes one message. Body: sequence, whether to erase. */
     MESSAGE_DELETE(6),
     /** Makes or updates a consumer. Body: name, action, limit, configuration. */

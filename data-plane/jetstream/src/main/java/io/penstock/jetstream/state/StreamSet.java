@@ -191,6 +191,7 @@ public final class StreamSet {
                 case PUBLISH, PUBLISH_V2 -> publish(stream, type == RecordType.PUBLISH, now, in);
                 case PUBLISH_BATCH, PUBLISH_BATCH_V2 ->
                     stream.publishBatch(now, BatchRecord.read(in, type == RecordType.PUBLISH_BATCH));
+                case PUBLISH_FAST -> FastBatchRecord.apply(stream, now, in);
                 case STREAM_DELETE -> delete(stream);
                 default -> change(type, stream, now, in);
             };
