@@ -123,11 +123,11 @@ final class ConsumerConfigRules {
         }
         int streamLimit =
                 stream.consumerLimits() == null ? 0 : stream.consumerLimits().maxAckPending();
-        if (streamLimit > 0) {
-            if (pedantic) {
+        if (streamLimit != 0) {
+            if (pedantic && streamLimit > 0) {
                 throw JsError.PEDANTIC.raise("max_ack_pending must be set if it's configured in stream limits");
             }
-            return streamLimit;
+            return Math.max(-1, streamLimit);
         }
         if (c.ackPolicy() == AckPolicy.NONE) {
             return 0;

@@ -81,6 +81,13 @@ public final class StreamConfigRules {
         if (given.placement() != null && given.placement().equals(new Placement("", List.of(), ""))) {
             b.placement(null);
         }
+        // Without a destination these do nothing.
+        if (given.subjectTransform() != null && given.subjectTransform().dest().isEmpty()) {
+            b.subjectTransform(null);
+        }
+        if (given.republish() != null && given.republish().dest().isEmpty()) {
+            b.republish(null);
+        }
         durations(given, b);
         flags(given, b);
         persistMode(given, b);

@@ -78,7 +78,8 @@ final class ExpiryTimer {
             expired();
         } else {
             // The timer stays set until the tick is applied: one tick at a time.
-            engine.propose(RecordType.TICK, machine.id(), new byte[0], result -> {
+            RecordType tick = machine.config().subjectDeleteMarkerTtl() > 0 ? RecordType.TICK_V2 : RecordType.TICK;
+            engine.propose(tick, machine.id(), new byte[0], result -> {
                 // While the log takes nothing, nothing expires; a tick without outcome is seen to by resync.
                 if (!(result instanceof StreamSet.Refused)) {
                     expired();

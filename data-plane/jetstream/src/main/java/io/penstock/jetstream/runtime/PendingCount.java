@@ -44,10 +44,6 @@ final class PendingCount {
         }
     }
 
-    void removed(ConsumerState consumer, String subject) {
-        forget();
-    }
-
     /** A message that matches was delivered for the first time. */
     void delivered() {
         if (count > 0) {

@@ -41,6 +41,9 @@ public record BatchRecord(String id, byte[] array, List<Message> messages, boole
             byte[] payload,
             int payloadOffset,
             int payloadLength) {
+        if (!LegacyHeaders.agree(headers, headersOffset, headersLength)) {
+            out.array()[0] = (byte) RecordType.PUBLISH_BATCH_V2.code();
+        }
         out.latin(subject).varint(headersLength).raw(headers, headersOffset, headersLength);
         out.varint(payloadLength).raw(payload, payloadOffset, payloadLength);
     }
@@ -54,10 +57,6 @@ public record BatchRecord(String id, byte[] array, List<Message> messages, boole
     }
 
     /** Reads the body; the messages point into the reader's array. */
-    static BatchRecord read(ByteReader in) {
-        return read(in, true);
-    }
-
     static BatchRecord read(ByteReader in, boolean legacy) {
         String id = in.text();
         int count = (int) in.varint();
