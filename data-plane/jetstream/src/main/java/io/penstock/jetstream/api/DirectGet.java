@@ -13,6 +13,7 @@ import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.MessageGetRequest;
+import io.penstock.storage.DamagedMessageException;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamStore;
 import java.util.Arrays;
@@ -84,12 +85,16 @@ final class DirectGet {
         if (request == null) {
             return;
         }
-        if (!request.multiLast().isEmpty()) {
-            multi(call, stream, request);
-        } else if (request.batch() > 0) {
-            batch(call, stream, request);
-        } else {
-            one(call, stream, request);
+        try {
+            if (!request.multiLast().isEmpty()) {
+                multi(call, stream, request);
+            } else if (request.batch() > 0) {
+                batch(call, stream, request);
+            } else {
+                one(call, stream, request);
+            }
+        } catch (DamagedMessageException e) {
+            status(call, "500 " + e.description(), "");
         }
     }
 

@@ -17,6 +17,7 @@ import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
+import io.penstock.storage.DamagedMessageException;
 import java.io.Serial;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -74,6 +75,8 @@ public final class JsApi implements Host.ApiHandler {
             Responder.error(call, type, e.error());
         } catch (InvalidJsonException e) {
             Responder.error(call, type, JsError.INVALID_JSON.of(e.getMessage()));
+        } catch (DamagedMessageException e) {
+            Responder.error(call, type, JsError.STREAM_GENERAL_ERROR.of(e.description()));
         } catch (RuntimeException e) {
             LOG.error(
                     "request {} of account {} failed",

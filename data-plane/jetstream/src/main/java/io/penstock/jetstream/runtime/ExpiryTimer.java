@@ -1,6 +1,7 @@
 package io.penstock.jetstream.runtime;
 
 import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.state.ExpiryCheck;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.StreamSet;
@@ -12,6 +13,10 @@ final class ExpiryTimer {
 
     private static final long LONGEST_WAIT = 60_000_000_000L;
 
+    /** How long expiry waits when it would read a damaged message. */
+    private static final long DAMAGE_PAUSE = 5_000_000_000L;
+
+    private final ExpiryCheck check;
     private final Engine engine;
     private final StreamMachine machine;
     private boolean running;
@@ -21,6 +26,7 @@ final class ExpiryTimer {
     ExpiryTimer(Engine engine, StreamMachine machine) {
         this.engine = engine;
         this.machine = machine;
+        this.check = new ExpiryCheck(machine);
     }
 
     void start() {
@@ -76,6 +82,8 @@ final class ExpiryTimer {
         if (machine.isVolatile()) {
             machine.expire(engine.loop().now());
             expired();
+        } else if (engine.replicated() && !check.passes(engine.loop().now())) {
+            timer = engine.loop().schedule(DAMAGE_PAUSE, this::expired);
         } else {
             // The timer stays set until the tick is applied: one tick at a time.
             RecordType tick = machine.config().subjectDeleteMarkerTtl() > 0 ? RecordType.TICK_V2 : RecordType.TICK;

@@ -181,9 +181,6 @@ final class PublishChecks {
         if (stream.config().maxBytes() <= 0) {
             return 0;
         }
-        var message = stream.store().load(sequence);
-        return message == null
-                ? 0
-                : stream.store().sizeOf(message.subject().length(), message.headers().length, message.payload().length);
+        return stream.store().storedSize(sequence);
     }
 }

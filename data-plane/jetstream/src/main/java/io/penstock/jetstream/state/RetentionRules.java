@@ -102,11 +102,10 @@ final class RetentionRules {
                 return true;
             }
             if (subject == null) {
-                StoredMessage message = stream.store().load(sequence);
-                if (message == null) {
+                subject = stream.store().subjectOf(sequence);
+                if (subject == null) {
                     return false;
                 }
-                subject = message.subject();
             }
             if (consumer.filter().matches(subject)) {
                 return true;
