@@ -121,6 +121,8 @@ class SharingTest extends ApiTest {
 
         wish.put("name", "again");
         assertThat(tenant.api().post(imports, wish).code()).isEqualTo("subject_overlap");
+        wish.put("subject", "svc.*");
+        assertThat(tenant.api().post(imports, wish).code()).isEqualTo("subject_overlap");
         wish.put("subject", "other.a");
         assertThat(tenant.api().post(imports, wish).code()).isEqualTo("validation_failed");
         Answer gone = tenant.api()
@@ -131,6 +133,18 @@ class SharingTest extends ApiTest {
         assertThat(gone.status()).isEqualTo(204);
         assertThat(tenant.api().get("/v1/imports/" + imported.text("id")).text("state"))
                 .isEqualTo("broken");
+    }
+
+    @Test
+    void nestedStreamExportsAreRefused() {
+        Tenant tenant = Tenant.signedUp(base, "nested");
+        String exports = tenant.accountPath() + "/exports";
+        Answer outer = tenant.api().post(exports, Map.of("name", "all", "subject", "o.>", "type", "stream"));
+        assertThat(outer.status()).isEqualTo(201);
+
+        Answer inner = tenant.api().post(exports, Map.of("name", "eu", "subject", "o.eu.>", "type", "stream"));
+
+        assertThat(inner.code()).isEqualTo("subject_overlap");
     }
 
     @Test
