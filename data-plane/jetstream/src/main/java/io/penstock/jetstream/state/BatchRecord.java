@@ -41,7 +41,9 @@ public record BatchRecord(String id, byte[] array, List<Message> messages, boole
             byte[] payload,
             int payloadOffset,
             int payloadLength) {
-        if (!LegacyHeaders.agree(headers, headersOffset, headersLength)) {
+        // Records of fast batches are built here too, and keep their type.
+        if (out.array()[0] == RecordType.PUBLISH_BATCH.code()
+                && !LegacyHeaders.agree(headers, headersOffset, headersLength)) {
             out.array()[0] = (byte) RecordType.PUBLISH_BATCH_V2.code();
         }
         out.latin(subject).varint(headersLength).raw(headers, headersOffset, headersLength);
