@@ -1,7 +1,9 @@
 package io.penstock.accountservice;
 
+import io.nats.client.Message;
 import io.penstock.accountservice.account.RevocationJournal;
 import io.penstock.accountservice.audit.AuditLog;
+import io.penstock.accountservice.changes.ChangeIntake;
 import io.penstock.accountservice.issue.ConnectionEvidence;
 import io.penstock.accountservice.operator.OperatorBootstrap;
 import io.penstock.accountservice.sync.Reconciler;
@@ -24,6 +26,7 @@ class ServiceStart {
     private final SystemConnection connection;
     private final Reconciler reconciler;
     private final ConnectionEvidence evidence;
+    private final ChangeIntake changes;
 
     ServiceStart(
             OperatorBootstrap bootstrap,
@@ -31,22 +34,33 @@ class ServiceStart {
             AuditLog audit,
             SystemConnection connection,
             Reconciler reconciler,
-            ConnectionEvidence evidence) {
+            ConnectionEvidence evidence,
+            ChangeIntake changes) {
         this.bootstrap = bootstrap;
         this.revocations = revocations;
         this.audit = audit;
         this.connection = connection;
         this.reconciler = reconciler;
         this.evidence = evidence;
+        this.changes = changes;
     }
 
     void start(@Observes StartupEvent event) {
         bootstrap.run();
         int _ = revocations.reconcile();
         evidence.start();
-        connection.start(reconciler::compareAll, message -> evidence.accept(message.getSubject(), message.getData()));
+        changes.start();
+        connection.start(reconciler::compareAll, this::event);
         reconciler.start();
         Thread.ofVirtual().name("audit-check").start(this::checkAudit);
+    }
+
+    private void event(Message message) {
+        if (message.getSubject().endsWith(".JS.AUDIT")) {
+            changes.accept(message.getSubject(), message.getData());
+        } else {
+            evidence.accept(message.getSubject(), message.getData());
+        }
     }
 
     private void checkAudit() {

@@ -14,18 +14,28 @@ import io.nats.client.Options;
 import io.nats.client.api.StorageType;
 import io.nats.client.api.StreamConfiguration;
 import io.penstock.accountservice.TestingControlPlane.Answer;
+import io.penstock.accountservice.issue.ConnectionEvidence;
+import io.penstock.accountservice.operator.OperatorBootstrap;
+import io.penstock.accountservice.operator.OperatorKeys;
 import io.penstock.accountservice.operator.SystemUser;
+import io.penstock.accountservice.store.OperatorEntity;
 import io.penstock.accountservice.sync.NodeClaims;
 import io.penstock.accountservice.sync.SystemConnection;
+import io.penstock.claims.AccountClaims;
+import io.penstock.claims.AccountLimits;
 import io.penstock.claims.CredentialsFile;
+import io.penstock.claims.InvalidTokenException;
 import io.penstock.claims.JwtDecoder;
+import io.penstock.claims.Permissions;
+import io.penstock.claims.SigningKey;
 import io.penstock.claims.TestingNatsServer;
+import io.penstock.claims.UserLimits;
+import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.inject.Inject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -33,6 +43,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -52,6 +63,15 @@ abstract class NodeChecks {
     @Inject
     SystemUser systemUser;
 
+    @Inject
+    OperatorKeys operatorKeys;
+
+    @Inject
+    OperatorBootstrap bootstrap;
+
+    @Inject
+    ConnectionEvidence evidence;
+
     private final TestingControlPlane controlPlane = new TestingControlPlane(TestingEnvironment.statementSecret());
     private TestingNatsServer node;
     private Path nodeFolder;
@@ -61,6 +81,11 @@ abstract class NodeChecks {
     abstract Optional<Path> executable();
 
     abstract String absence();
+
+    /** Whether the node reports what clients change. */
+    boolean publishesAuditEvents() {
+        return false;
+    }
 
     @BeforeEach
     void startNode() throws IOException {
@@ -348,6 +373,73 @@ abstract class NodeChecks {
         }
     }
 
+    @Test
+    void aNulInWhatAClientSaysOfItselfDoesNotKeepItOutOfTheLedger() {
+        createAccountWithWorkers();
+        Answer issued = issue("worker", "w1");
+        String event = """
+                {"client": {"acc": "%s", "user": "%s", "lang": "g\\u0000o"}}
+                """.formatted(
+                        controlPlane.get("/accounts/" + account).text("public_key"), issued.text("user_public_key"));
+        evidence.accept("$SYS.ACCOUNT.A.CONNECT", event.getBytes(StandardCharsets.UTF_8));
+        await().atMost(LIMIT)
+                .untilAsserted(() -> assertThat(controlPlane
+                                .get("/issuances/" + issued.text("issuance_id"))
+                                .text("client_lang"))
+                        .isEqualTo("g\ufffdo"));
+    }
+
+    @Test
+    void aNodeWithTheSystemAccountOfAnEarlierVersionGetsTheCurrentOneAndReportsChanges() throws Exception {
+        node.close();
+        String earlier = QuarkusTransaction.requiringNew().call(this::storeSystemAccountWithoutAuditEvents);
+        bootstrap.run();
+        String current = Files.readString(TestingEnvironment.bootstrapDir().resolve("system-account.jwt"))
+                .strip();
+        assertThat(current).isNotEqualTo(earlier);
+        nodeFolder = Files.createTempDirectory(TestingEnvironment.folder(), "node");
+        node = launch(conf -> conf.replace(current, earlier));
+        String system = JwtDecoder.decodeAccount(current).registered().subject();
+        await().atMost(LIMIT)
+                .ignoreExceptions()
+                .until(() -> this.system.lookup(system).equals(List.of(current)));
+        if (!publishesAuditEvents()) {
+            return;
+        }
+        createAccountWithWorkers();
+        assertSynced(controlPlane.put(groupPath("root"), Wishes.group("root", List.of(), List.of())), 0);
+        try (Connection client = connect(issue("root", "deployer").text("creds"))) {
+            // The subscription may still be on its way; a repeated create is reported too.
+            await().atMost(LIMIT).untilAsserted(() -> {
+                client.jetStreamManagement(PATIENT).addStream(orders());
+                assertThat(controlPlane.get("/client-changes").body().path("data"))
+                        .anyMatch(row -> row.path("account_id").asText().equals(account)
+                                && row.at("/change/action").asText().equals("stream.create")
+                                && row.at("/change/user_name").asText().equals("deployer"));
+            });
+        }
+    }
+
+    private String storeSystemAccountWithoutAuditEvents() throws InvalidTokenException {
+        OperatorEntity operator = operatorKeys.operator();
+        AccountClaims stored = JwtDecoder.decodeAccount(operator.systemAccountJwt);
+        SigningKey key = stored.signingKeys().getFirst();
+        Permissions rights = new Permissions(
+                key.scope().template().permissions().publish(),
+                new Permissions.Rules(
+                        List.of("_INBOX.>", "$SYS.ACCOUNT.*.CONNECT", "$SYS.ACCOUNT.*.DISCONNECT"), List.of()),
+                null);
+        SigningKey.Scope role =
+                new SigningKey.Scope(key.scope().role(), UserLimits.UNLIMITED.withPermissions(rights), "");
+        operator.systemAccountJwt = operatorKeys.signAccount(
+                AccountClaims.builder(operator.systemAccountPublicKey, "SYS")
+                        .limits(AccountLimits.UNLIMITED)
+                        .signingKeys(List.of(new SigningKey(key.key(), role)))
+                        .build(),
+                stored.registered().issuedAt() - 1);
+        return operator.systemAccountJwt;
+    }
+
     private void createAccountWithWorkers() {
         assertSynced(controlPlane.put("/accounts/" + account, Wishes.account(1, "acme", "active")), 1);
         assertSynced(putGroup("worker"), 0);
@@ -453,11 +545,15 @@ abstract class NodeChecks {
     }
 
     private TestingNatsServer launch() throws IOException {
+        return launch(UnaryOperator.identity());
+    }
+
+    private TestingNatsServer launch(UnaryOperator<String> operatorConf) throws IOException {
         Path resolver = Files.createDirectories(nodeFolder.resolve("resolver"));
-        Path bootstrap = Files.copy(
-                TestingEnvironment.bootstrapDir().resolve("operator.conf"),
+        Path conf = Files.writeString(
                 nodeFolder.resolve("operator.conf"),
-                StandardCopyOption.REPLACE_EXISTING);
+                operatorConf.apply(
+                        Files.readString(TestingEnvironment.bootstrapDir().resolve("operator.conf"))));
         return TestingNatsServer.start(
                 executable().orElseThrow(), TestingEnvironment.nodePort(), nodeFolder, """
                 server_name: n1
@@ -465,7 +561,7 @@ abstract class NodeChecks {
                 resolver: { type: full, dir: "%s", allow_delete: true, interval: "2m" }
                 jetstream: { store_dir: "%s" }
                 """.formatted(
-                                bootstrap.getFileName(), resolver, nodeFolder.resolve("js")));
+                                conf.getFileName(), resolver, nodeFolder.resolve("js")));
     }
 
     private Path resolverFile(String publicKey) throws IOException {

@@ -23,4 +23,9 @@ class OwnNodeTest extends NodeChecks {
     String absence() {
         return "the node is not built: " + BUILT.toAbsolutePath().normalize();
     }
+
+    @Override
+    boolean publishesAuditEvents() {
+        return true;
+    }
 }

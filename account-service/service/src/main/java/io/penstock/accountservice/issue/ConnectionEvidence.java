@@ -2,6 +2,7 @@ package io.penstock.accountservice.issue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.penstock.accountservice.store.ClientText;
 import io.penstock.claims.Claims;
 import io.penstock.claims.InvalidTokenException;
 import io.penstock.claims.JwtDecoder;
@@ -62,8 +63,8 @@ public class ConnectionEvidence {
     public void accept(String subject, byte[] body) {
         try {
             JsonNode client = json.readTree(body).path("client");
-            String user = client.path("user").asText("");
-            String account = client.path("acc").asText("");
+            String user = text(client, "user");
+            String account = text(client, "acc");
             if (user.startsWith("U") && account.startsWith("A")) {
                 boolean connected = subject.endsWith(".CONNECT");
                 Seen seen = new Seen(
@@ -84,10 +85,9 @@ public class ConnectionEvidence {
         }
     }
 
-    /** A client says what it likes about itself: keep it short. */
+    /** A client says what it likes about itself: keep it short and storable. */
     private static String text(JsonNode client, String field) {
-        String value = client.path(field).asText("");
-        return value.length() <= 64 ? value : value.substring(0, 64);
+        return ClientText.of(client.path(field).asText(""), 64);
     }
 
     private static String jti(JsonNode client) {
@@ -97,7 +97,7 @@ public class ConnectionEvidence {
         }
         try {
             Claims claims = JwtDecoder.decode(jwt);
-            return claims.registered().id();
+            return ClientText.of(claims.registered().id(), 128);
         } catch (InvalidTokenException e) {
             return null;
         }

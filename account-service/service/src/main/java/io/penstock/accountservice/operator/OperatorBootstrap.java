@@ -6,12 +6,18 @@ import io.penstock.accountservice.custody.KeyRef;
 import io.penstock.accountservice.custody.KeyVault;
 import io.penstock.accountservice.statement.Statement;
 import io.penstock.accountservice.store.OperatorEntity;
+import io.penstock.claims.AccountClaims;
+import io.penstock.claims.InvalidTokenException;
+import io.penstock.claims.JwtDecoder;
 import io.penstock.claims.JwtEncoder;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.OperatorClaims;
+import io.penstock.claims.Permissions;
+import io.penstock.claims.SigningKey;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.EntityManager;
+import jakarta.persistence.LockModeType;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,13 +36,21 @@ public class OperatorBootstrap {
     private static final KeyRef SYSTEM_IDENTITY = new KeyRef(SystemAccount.OWNER, "identity", 1);
 
     private final KeyVault vault;
+    private final OperatorKeys operatorKeys;
     private final EntityManager entities;
     private final AuditLog audit;
     private final ServiceConfig config;
     private final Clock clock;
 
-    OperatorBootstrap(KeyVault vault, EntityManager entities, AuditLog audit, ServiceConfig config, Clock clock) {
+    OperatorBootstrap(
+            KeyVault vault,
+            OperatorKeys operatorKeys,
+            EntityManager entities,
+            AuditLog audit,
+            ServiceConfig config,
+            Clock clock) {
         this.vault = vault;
+        this.operatorKeys = operatorKeys;
         this.entities = entities;
         this.audit = audit;
         this.config = config;
@@ -46,10 +60,36 @@ public class OperatorBootstrap {
     /** Runs at start, before anything is served. */
     public void run() {
         OperatorEntity operator = QuarkusTransaction.requiringNew().call(() -> {
-            OperatorEntity known = entities.find(OperatorEntity.class, OperatorEntity.ID);
-            return known == null ? create() : known;
+            OperatorEntity known =
+                    entities.find(OperatorEntity.class, OperatorEntity.ID, LockModeType.PESSIMISTIC_WRITE);
+            return known == null ? create() : withCurrentRole(known);
         });
         BootstrapFiles.write(config.bootstrap().dir(), operator);
+    }
+
+    /** Signs the system account again when its stored token gives this service other rights than this version needs. */
+    private OperatorEntity withCurrentRole(OperatorEntity operator) {
+        AccountClaims stored;
+        try {
+            stored = JwtDecoder.decodeAccount(operator.systemAccountJwt);
+        } catch (InvalidTokenException e) {
+            throw new IllegalStateException("the stored token of the system account is damaged", e);
+        }
+        SigningKey role = stored.signingKeys().getFirst();
+        AccountClaims wanted = SystemAccount.claims(operator.systemAccountPublicKey, role.key());
+        if (!permissions(role).equals(permissions(wanted.signingKeys().getFirst()))) {
+            // A node takes a token only if it is newer than the one it has.
+            long issuedAt = Math.max(
+                    clock.instant().getEpochSecond(), stored.registered().issuedAt() + 1);
+            operator.systemAccountJwt = operatorKeys.signAccount(wanted, issuedAt);
+            audit.append(Statement.SELF, "system_account.updated", SystemAccount.OWNER, Map.of("issued_at", issuedAt));
+            LOG.info("signed the system account again, with the rights that this version needs");
+        }
+        return operator;
+    }
+
+    private static Permissions permissions(SigningKey key) {
+        return key.scope().template().permissions();
     }
 
     private OperatorEntity create() {

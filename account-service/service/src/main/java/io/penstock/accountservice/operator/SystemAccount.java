@@ -26,7 +26,12 @@ final class SystemAccount {
                                 "$SYS.REQ.SERVER.PING.IDZ"),
                         List.of()),
                 new Permissions.Rules(
-                        List.of("_INBOX.>", "$SYS.ACCOUNT.*.CONNECT", "$SYS.ACCOUNT.*.DISCONNECT"), List.of()),
+                        List.of(
+                                "_INBOX.>",
+                                "$SYS.ACCOUNT.*.CONNECT",
+                                "$SYS.ACCOUNT.*.DISCONNECT",
+                                "$SYS.ACCOUNT.*.JS.AUDIT"),
+                        List.of()),
                 null);
         UserLimits template = UserLimits.UNLIMITED.withPermissions(permissions);
         return AccountClaims.builder(publicKey, "SYS")

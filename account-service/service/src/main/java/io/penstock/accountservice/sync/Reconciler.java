@@ -2,7 +2,9 @@ package io.penstock.accountservice.sync;
 
 import io.penstock.accountservice.account.Housekeeping;
 import io.penstock.accountservice.config.ServiceConfig;
+import io.penstock.accountservice.operator.OperatorKeys;
 import io.penstock.accountservice.store.Accounts;
+import io.penstock.accountservice.store.OperatorEntity;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -26,6 +28,7 @@ public class Reconciler {
     private final AccountSync sync;
     private final SyncQueue queue;
     private final SystemConnection connection;
+    private final OperatorKeys operatorKeys;
     private final Housekeeping housekeeping;
     private final ServiceConfig config;
     private final AtomicLong repairs = new AtomicLong();
@@ -37,12 +40,14 @@ public class Reconciler {
             AccountSync sync,
             SyncQueue queue,
             SystemConnection connection,
+            OperatorKeys operatorKeys,
             Housekeeping housekeeping,
             ServiceConfig config) {
         this.accounts = accounts;
         this.sync = sync;
         this.queue = queue;
         this.connection = connection;
+        this.operatorKeys = operatorKeys;
         this.housekeeping = housekeeping;
         this.config = config;
     }
@@ -65,6 +70,7 @@ public class Reconciler {
             return;
         }
         connection.refreshNodes();
+        guarded("comparing the system account", this::compareSystemAccount);
         List<String> all = QuarkusTransaction.requiringNew().call(accounts::liveIds);
         List<String> unsynced = QuarkusTransaction.requiringNew().call(accounts::unsyncedIds);
         for (String accountId : all) {
@@ -76,6 +82,16 @@ public class Reconciler {
             if (waiting) {
                 var _ = queue.request(accountId);
             }
+        }
+    }
+
+    /** A node that started from the files of an earlier version has a system account that lacks rights of this service. */
+    private void compareSystemAccount() {
+        OperatorEntity operator = QuarkusTransaction.requiringNew().call(operatorKeys::operator);
+        List<String> held = connection.lookup(operator.systemAccountPublicKey);
+        if (held.isEmpty() || !held.stream().allMatch(operator.systemAccountJwt::equals)) {
+            var _ = connection.push(operator.systemAccountJwt);
+            connection.renewAuditSubscription();
         }
     }
 

@@ -3,6 +3,7 @@ package io.penstock.accountservice.sync;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.nats.client.Connection;
 import io.nats.client.ConnectionListener;
+import io.nats.client.Dispatcher;
 import io.nats.client.Message;
 import io.nats.client.Nats;
 import io.nats.client.Options;
@@ -35,10 +36,13 @@ public class SystemConnection implements NodeClaims {
 
     private static final int PINGS_UNANSWERED = 3;
 
+    private static final String AUDIT_EVENTS = "$SYS.ACCOUNT.*.JS.AUDIT";
+
     private final SystemUser user;
     private final ServiceConfig config;
     private final NodeReplies replies;
     private volatile Connection connection;
+    private volatile Dispatcher events;
     private volatile Set<String> nodes = Set.of();
     private final CountDownLatch closed = new CountDownLatch(1);
 
@@ -52,7 +56,7 @@ public class SystemConnection implements NodeClaims {
      * Starts connecting and goes on until the service stops.
      *
      * @param onConnected runs after each connect and reconnect, on a thread of its own
-     * @param onEvent gets every connect and disconnect event of the nodes
+     * @param onEvent gets every connect, disconnect and audit event of the nodes
      */
     public void start(Runnable onConnected, Consumer<Message> onEvent) {
         Thread.ofVirtual().name("system-connection").start(() -> keepConnected(onConnected, onEvent));
@@ -104,6 +108,8 @@ public class SystemConnection implements NodeClaims {
         var dispatcher = fresh.createDispatcher(onEvent::accept);
         dispatcher.subscribe("$SYS.ACCOUNT.*.CONNECT");
         dispatcher.subscribe("$SYS.ACCOUNT.*.DISCONNECT");
+        dispatcher.subscribe(AUDIT_EVENTS);
+        events = dispatcher;
         connection = fresh;
         LOG.infof("connected to node %s", fresh.getServerInfo().getServerName());
         announce(fresh, onConnected);
@@ -120,6 +126,13 @@ public class SystemConnection implements NodeClaims {
                 LOG.warnf("after connecting: %s", e.getMessage());
             }
         });
+    }
+
+    /** Subscribes again, since a node refuses the subscription until it has the current token of the system account. */
+    synchronized void renewAuditSubscription() {
+        Dispatcher current = events;
+        current.unsubscribe(AUDIT_EVENTS);
+        current.subscribe(AUDIT_EVENTS);
     }
 
     /** Asks again which nodes there are. */

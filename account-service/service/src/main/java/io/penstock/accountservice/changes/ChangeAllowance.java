@@ -1,0 +1,71 @@
+package io.penstock.accountservice.changes;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Bounds how many changes of one account are recorded in an hour, and counts the others. Each kind has its own allowance, so that a
+ * program that declares its streams in a loop does not hide a deletion. Not thread-safe.
+ */
+final class ChangeAllowance {
+    static final int PER_HOUR = 1_000;
+
+    private static final Duration WINDOW = Duration.ofHours(1);
+    private static final Duration REPORT_GAP = Duration.ofMinutes(1);
+
+    private enum Kind {
+        STREAM_DELETION,
+        OTHER_REMOVAL,
+        OTHER
+    }
+
+    private final Map<Kind, Integer> taken = new EnumMap<>(Kind.class);
+    private Instant windowEnd = Instant.MIN;
+    private Instant nextReport = Instant.MIN;
+    private long dropped;
+
+    /** Whether the change is to be recorded; it is counted as dropped otherwise. */
+    boolean admit(ClientChange change) {
+        if (!change.time().isBefore(windowEnd)) {
+            windowEnd = change.time().plus(WINDOW);
+            taken.clear();
+        }
+        Kind kind = kind(change);
+        if (taken.getOrDefault(kind, 0) == PER_HOUR) {
+            drop(1);
+            return false;
+        }
+        taken.merge(kind, 1, Integer::sum);
+        return true;
+    }
+
+    private static Kind kind(ClientChange change) {
+        if (!change.removes()) {
+            return Kind.OTHER;
+        }
+        return change.action().equals("stream.delete") ? Kind.STREAM_DELETION : Kind.OTHER_REMOVAL;
+    }
+
+    void drop(long count) {
+        dropped += count;
+    }
+
+    /** An event for those dropped since the last one, at most once a minute. */
+    Optional<ClientChange> report(Instant now) {
+        if (dropped == 0 || now.isBefore(nextReport)) {
+            return Optional.empty();
+        }
+        ClientChange report = ClientChange.dropped(dropped, now);
+        dropped = 0;
+        nextReport = now.plus(REPORT_GAP);
+        return Optional.of(report);
+    }
+
+    /** Whether a new allowance would be the same. */
+    boolean isIdle(Instant now) {
+        return dropped == 0 && !now.isBefore(windowEnd);
+    }
+}

@@ -1,0 +1,68 @@
+package io.penstock.accountservice.changes;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.accountservice.store.ClientText;
+import java.time.Instant;
+import java.util.UUID;
+
+/**
+ * A change of a stream or consumer that a NATS client asked for. Texts that do not apply are empty.
+ *
+ * @param id the same in every copy of the event
+ * @param action as the nodes name it, such as `stream.delete`, or {@link #DROPPED}
+ * @param user public key of the client's credential
+ * @param userName the name in that credential
+ * @param clientName what the client calls itself
+ * @param errorCode the JetStream error of a refused request, otherwise 0
+ * @param dropped how many events a {@link #DROPPED} stands for
+ */
+public record ClientChange(
+        String id,
+        Instant time,
+        String action,
+        String stream,
+        String consumer,
+        String user,
+        String userName,
+        String host,
+        String clientName,
+        int errorCode,
+        String error,
+        long dropped) {
+    /** The action of an event that stands for others which were above the account's bound. */
+    public static final String DROPPED = "dropped";
+
+    private static final int LONGEST_TEXT = 255;
+    private static final int LONGEST_ID = 128;
+
+    /** Reads an audit event of a node. */
+    static ClientChange of(JsonNode event, Instant time) {
+        JsonNode client = event.path("client");
+        return new ClientChange(
+                ClientText.of(event.path("id").asText(""), LONGEST_ID),
+                time,
+                text(event, "action"),
+                text(event, "stream"),
+                text(event, "consumer"),
+                text(client, "user"),
+                text(client, "name_tag"),
+                text(client, "host"),
+                text(client, "name"),
+                event.at("/error/err_code").asInt(),
+                text(event.path("error"), "description"),
+                0);
+    }
+
+    static ClientChange dropped(long count, Instant time) {
+        return new ClientChange(UUID.randomUUID().toString(), time, DROPPED, "", "", "", "", "", "", 0, "", count);
+    }
+
+    /** Whether stored messages or a consumer's position were lost by it. */
+    boolean removes() {
+        return errorCode == 0 && (action.endsWith(".delete") || action.equals("stream.purge"));
+    }
+
+    private static String text(JsonNode node, String field) {
+        return ClientText.of(node.path(field).asText(""), LONGEST_TEXT);
+    }
+}
