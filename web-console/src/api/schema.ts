@@ -2217,7 +2217,7 @@ export interface components {
              */
             ttl: string;
         };
-        /** @description What users of the group may do. Subject lists left empty allow everything in the account; `$SYS` requests are always refused but for the client's own information. */
+        /** @description What users of the group may do. Subject lists left empty allow everything in the account; `$SYS` requests are refused but for the information of the client itself and the connections of its account. */
         ScopeTemplate: {
             publish?: components["schemas"]["SubjectPermission"];
             subscribe?: components["schemas"]["SubjectPermission"];

@@ -50,7 +50,13 @@ class MigrationTest {
                 statement.execute(row);
             }
 
+            flyway(url).target("51").load().migrate();
+            statement.execute("insert into stream_record (account_id, name, org_id, deletion_protection)"
+                    + " values ('acct_1', 'A', 'org_1', true), ('acct_1', 'B', 'org_1', true)");
             flyway(url).load().migrate();
+            assertThat(one(statement, "select string_agg(kind || ' ' || ref, ',') from due_task"))
+                    .isEqualTo("streams.protect acct_1");
+            assertThat(one(statement, "select min_replicas::text from project")).isEqualTo("1");
 
             assertThat(one(statement, "select desired_generation || sync_state from account"))
                     .isEqualTo("4syncing");

@@ -1,5 +1,7 @@
 package io.penstock.controlplane.account;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.audit.Audit;
 import io.penstock.controlplane.credential.TemplateCheck;
@@ -11,6 +13,7 @@ import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.web.Etags;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,6 +50,12 @@ public class AccountChanges {
     @Inject
     Clock clock;
 
+    @Inject
+    DefaultPermissions defaults;
+
+    @Inject
+    ObjectMapper json;
+
     /** Checks everything that needs no database. */
     void validate(PermissionSet permissions, List<SubjectMapping> mappings) {
         if (permissions != null) {
@@ -54,6 +63,27 @@ public class AccountChanges {
         }
         if (mappings != null) {
             SubjectMapping.checked(mappings);
+        }
+    }
+
+    /** The body of a patch, with the limit of a new account in the place of each limit that is null. */
+    byte[] withDefaultLimits(ObjectNode patch) {
+        ObjectNode out = patch.deepCopy();
+        JsonNode initial = json.valueToTree(AccountLimits.initial());
+        JsonNode limits = out.path("limits");
+        replaceNulls(limits, initial);
+        replaceNulls(limits.path("jetstream"), initial.path("jetstream"));
+        limits.path("tiers").forEach(tier -> replaceNulls(tier, initial.path("jetstream")));
+        return out.toString().getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static void replaceNulls(JsonNode given, JsonNode initial) {
+        for (Map.Entry<String, JsonNode> limit : initial.properties()) {
+            if (given instanceof ObjectNode object
+                    && given.path(limit.getKey()).isNull()
+                    && limit.getValue().isValueNode()) {
+                object.set(limit.getKey(), limit.getValue());
+            }
         }
     }
 
@@ -102,7 +132,8 @@ public class AccountChanges {
             audit.success(scope, "account.updated", "/v1/accounts/" + id, change.made);
             accounts.flush();
         }
-        return Outcome.changed(change.before, views.account(row));
+        Outcome<AccountResource.Account> outcome = Outcome.changed(change.before, views.account(row));
+        return change.made.containsKey("default_permissions") ? defaults.reach(id, outcome) : outcome;
     }
 
     /** Takes the settings of an account over one by one, and notes what differs. */

@@ -35,7 +35,10 @@ public record AccountLimitsPatch(
             Long storageMaxStreamBytes,
             Boolean maxBytesRequired) {
 
-        AccountLimits.JetStream onto(AccountLimits.JetStream old) {
+        AccountLimits.JetStream onto(String at, AccountLimits.JetStream old) {
+            refuseZero(at + "streams", streams, old.streams());
+            refuseZero(at + "consumers", consumers, old.consumers());
+            refuseZero(at + "max_ack_pending", maxAckPending, old.maxAckPending());
             return new AccountLimits.JetStream(
                     or(memoryBytes, old.memoryBytes()),
                     or(storageBytes, old.storageBytes()),
@@ -64,13 +67,14 @@ public record AccountLimitsPatch(
         AccountLimits.JetStream flat = old.jetstream();
         Map<String, AccountLimits.JetStream> perTier = old.tiers();
         if (jetstream != null) {
-            flat = jetstream.onto(flat == null ? AccountLimits.JetStream.initial() : flat);
+            flat = jetstream.onto("limits.jetstream.", flat == null ? AccountLimits.JetStream.initial() : flat);
             perTier = null;
         } else if (tiers != null) {
             Map<String, AccountLimits.JetStream> fresh = new TreeMap<>();
             tiers.forEach((tier, limits) -> fresh.put(
                     tier,
                     limits.onto(
+                            "limits.tiers." + tier + ".",
                             old.tiers() == null || !old.tiers().containsKey(tier)
                                     ? AccountLimits.JetStream.initial()
                                     : old.tiers().get(tier))));
@@ -118,6 +122,17 @@ public record AccountLimitsPatch(
         }
         if (!wrong.isEmpty()) {
             throw ProblemException.invalid(ErrorCode.VALIDATION_FAILED, wrong);
+        }
+    }
+
+    /** In a NATS JWT these limits read 0 as no limit. An account that has 0 already may keep it. */
+    private static void refuseZero(String field, Long value, long old) {
+        if (value != null && value == 0 && old != 0) {
+            throw ProblemException.invalidField(
+                    ErrorCode.VALIDATION_FAILED,
+                    field,
+                    "min",
+                    "-1 for unlimited, or a number from 1; the broker would read 0 as unlimited");
         }
     }
 

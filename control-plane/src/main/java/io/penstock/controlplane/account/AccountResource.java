@@ -240,11 +240,17 @@ public class AccountResource {
             @QueryParam("dry_run") boolean dryRun,
             byte[] body) {
         ObjectNode raw = bodies.object(body);
-        AccountPatch patch = bodies.read(body, AccountPatch.class);
+        AccountPatch patch = bodies.read(changes.withDefaultLimits(raw), AccountPatch.class);
         changes.validate(patch.defaultPermissions(), patch.mappings());
-        AccountUse.Use now = patch.limits() == null ? null : use.now(id);
+        AccountUse.Use now = patch.limits() == null ? null : useFor(id, patch.limits());
         Function<Scope, Outcome<Account>> work = scope -> changes.update(scope, id, ifMatch, raw, patch, now);
         return commands.update(id, dryRun, work);
+    }
+
+    private AccountUse.Use useFor(String id, AccountLimitsPatch patch) {
+        AccountLimits old = tenancy.onResource(
+                request.principal(), id, scope -> views.limits(load(scope, id, Permission.ACCOUNTS_WRITE)));
+        return use.forChange(id, old, patch.onto(old));
     }
 
     @DELETE

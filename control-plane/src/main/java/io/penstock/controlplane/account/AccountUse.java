@@ -56,9 +56,42 @@ public class AccountUse {
 
     /** Fails when the broker cannot be asked; an account without JetStream uses nothing of it. */
     public Use now(String accountId) {
+        return of(streams(accountId), broker.connections(accountId));
+    }
+
+    /** Asks the broker only for what a lower limit is compared with, so that raising limits works without it. */
+    Use forChange(String accountId, AccountLimits old, AccountLimits next) {
+        return of(
+                lowersJetStream(old, next) ? streams(accountId) : List.of(),
+                isLower(old.connections(), next.connections()) ? broker.connections(accountId) : Optional.empty());
+    }
+
+    private static boolean lowersJetStream(AccountLimits old, AccountLimits next) {
+        if (next.jetstream() != null) {
+            return lowers(old.jetstream(), next.jetstream());
+        }
+        return old.tiers() == null
+                || old.tiers().entrySet().stream()
+                        .anyMatch(tier -> lowers(tier.getValue(), next.tiers().get(tier.getKey())));
+    }
+
+    private static boolean lowers(AccountLimits.JetStream old, AccountLimits.JetStream next) {
+        return old == null
+                || next == null
+                || isLower(orNone(old.streams()), orNone(next.streams()))
+                || isLower(orNone(old.consumers()), orNone(next.consumers()))
+                || isLower(old.memoryBytes(), next.memoryBytes())
+                || isLower(old.storageBytes(), next.storageBytes());
+    }
+
+    private static boolean isLower(long old, long next) {
+        return next != -1 && (old == -1 || next < old);
+    }
+
+    private static Use of(List<JsonNode> streams, Optional<Long> connections) {
         Map<String, Part> tiers = new LinkedHashMap<>();
         long messages = 0;
-        for (JsonNode info : streams(accountId)) {
+        for (JsonNode info : streams) {
             JsonNode state = info.path("state");
             boolean memory = "memory".equals(info.at("/config/storage").asText());
             long bytes = state.path("bytes").asLong();
@@ -66,7 +99,7 @@ public class AccountUse {
             tiers.merge("R" + info.at("/config/num_replicas").asInt(1), part, Part::plus);
             messages += state.path("messages").asLong();
         }
-        return new Use(tiers, broker.connections(accountId), messages);
+        return new Use(tiers, connections, messages);
     }
 
     private List<JsonNode> streams(String accountId) {
@@ -104,10 +137,14 @@ public class AccountUse {
 
     private static void check(String at, AccountLimits.JetStream old, AccountLimits.JetStream next, Part used) {
         // 0 turns a storage off, and means no limit for streams and consumers.
-        check(at + "streams", was(old, AccountLimits.JetStream::streams), orNone(next.streams()), used.streams());
+        check(
+                at + "streams",
+                orNone(was(old, AccountLimits.JetStream::streams)),
+                orNone(next.streams()),
+                used.streams());
         check(
                 at + "consumers",
-                was(old, AccountLimits.JetStream::consumers),
+                orNone(was(old, AccountLimits.JetStream::consumers)),
                 orNone(next.consumers()),
                 used.consumers());
         check(
@@ -131,8 +168,7 @@ public class AccountUse {
     }
 
     private static void check(String limit, long old, long next, long used) {
-        boolean lower = next != -1 && (old == -1 || next < old);
-        if (lower && next < used) {
+        if (isLower(old, next) && next < used) {
             throw refused(limit, next, used);
         }
     }

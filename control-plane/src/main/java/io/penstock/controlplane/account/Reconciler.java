@@ -131,8 +131,9 @@ public class Reconciler {
             return true;
         }
         AccountStatus status = accountService.putAccount(why, accountId, desired.spec());
-        List<GroupStatus> groupStates =
-                desired.groups().stream().map(group -> push(why, group)).toList();
+        List<GroupStatus> groupStates = desired.groups().stream()
+                .map(group -> push(why, group, views.defaultPermissions(account)))
+                .toList();
         AccountStatus after = accountService.getAccount(why, accountId);
         return observe(orgId, desired, groupStates, after.publicKey() == null ? status : after);
     }
@@ -162,8 +163,8 @@ public class Reconciler {
                 "active".equals(account.state) ? "active" : "suspended");
     }
 
-    private GroupStatus push(Reason why, GroupEntity group) {
-        JsonNode template = scopes.forBroker(factory.template(group));
+    private GroupStatus push(Reason why, GroupEntity group, PermissionSet defaults) {
+        JsonNode template = scopes.forBroker(DefaultPermissions.onto(factory.template(group), defaults));
         return accountService.putGroup(
                 why, group.accountId, group.id, new AccountService.GroupSpec(group.name, group.description, template));
     }

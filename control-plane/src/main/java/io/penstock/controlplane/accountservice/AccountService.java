@@ -77,6 +77,28 @@ public interface AccountService {
             String clientVersion,
             String clientIp) {}
 
+    /**
+     * A change of a stream or consumer that a NATS client asked for. Texts that do not apply are empty.
+     *
+     * @param action such as `stream.delete`; `dropped` stands for `dropped` changes above the account's bound
+     * @param user public key of the client's credential
+     * @param errorCode the JetStream error of a refused request, otherwise 0
+     */
+    record ClientChange(
+            String accountId,
+            String id,
+            Instant time,
+            String action,
+            String stream,
+            String consumer,
+            String user,
+            String userName,
+            String host,
+            String clientName,
+            int errorCode,
+            String error,
+            long dropped) {}
+
     AccountStatus putAccount(Reason why, String accountId, AccountSpec spec);
 
     AccountStatus getAccount(Reason why, String accountId);
@@ -108,4 +130,9 @@ public interface AccountService {
     ManagementCredential managementCredential(Reason why, String accountId, int ttlSeconds);
 
     List<LedgerEntry> ledger(Reason why, String accountId);
+
+    /** The oldest changes of all accounts; each comes again until it is acknowledged. */
+    List<ClientChange> clientChanges(Reason why);
+
+    void acknowledgeClientChanges(Reason why, List<String> ids);
 }

@@ -4,6 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.accountservice.AccountService.AccountSpec;
+import io.penstock.controlplane.accountservice.AccountService.AccountStatus;
+import io.penstock.controlplane.accountservice.AccountService.GroupStatus;
+import io.penstock.controlplane.accountservice.AccountService.Issued;
+import io.penstock.controlplane.accountservice.AccountService.LedgerEntry;
+import io.penstock.controlplane.accountservice.AccountService.ManagementCredential;
+import io.penstock.controlplane.accountservice.AccountService.Reason;
 import io.penstock.controlplane.web.ProblemException;
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -15,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.eclipse.microprofile.faulttolerance.CircuitBreaker;
 
@@ -196,6 +204,37 @@ public class HttpAccountService implements AccountService {
             cursor = text(answer, "next_cursor");
         }
         return entries;
+    }
+
+    @Override
+    public List<ClientChange> clientChanges(Reason why) {
+        return http.call(why, "GET", "/client-changes", null)
+                .path("data")
+                .valueStream()
+                .map(row -> clientChange(text(row, "account_id"), row.path("change")))
+                .toList();
+    }
+
+    private static ClientChange clientChange(String accountId, JsonNode change) {
+        return new ClientChange(
+                accountId,
+                text(change, "id"),
+                time(change, "time"),
+                change.path("action").asText(),
+                change.path("stream").asText(),
+                change.path("consumer").asText(),
+                change.path("user").asText(),
+                change.path("user_name").asText(),
+                change.path("host").asText(),
+                change.path("client_name").asText(),
+                change.path("error_code").asInt(),
+                change.path("error").asText(),
+                change.path("dropped").asLong());
+    }
+
+    @Override
+    public void acknowledgeClientChanges(Reason why, List<String> ids) {
+        http.call(why, "POST", "/client-changes/actions/acknowledge", json.valueToTree(Map.of("ids", ids)));
     }
 
     private static AccountStatus status(JsonNode answer) {

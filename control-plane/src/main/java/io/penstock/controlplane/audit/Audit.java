@@ -63,11 +63,45 @@ public class Audit {
         append(event);
     }
 
+    /** A NATS client: the public key and name of its credential, its address, and what it calls itself. The last two may be null. */
+    public record Client(String publicKey, String name, String ip, String program) {}
+
+    /** What a client did. `eventId` is the broker's. */
+    public record ClientAction(
+            String eventId, String action, String resource, boolean succeeded, Map<String, ?> details) {}
+
+    /** Writes the event unless it is in the log already. */
+    public void byClient(Scope scope, Client who, ClientAction what) {
+        lock(scope.orgId());
+        if (events.count("orgId = ?1 and actorKind = 'client' and requestId = ?2", scope.orgId(), what.eventId()) > 0) {
+            return;
+        }
+        AuditEntity event = new AuditEntity();
+        event.id = ids.next("evt");
+        event.orgId = scope.orgId();
+        event.time = clock.instant();
+        event.actorKind = "client";
+        event.actorId = who.publicKey();
+        event.actorName = who.name();
+        event.ip = who.ip();
+        event.userAgent = who.program();
+        event.requestId = what.eventId();
+        event.action = what.action();
+        event.resource = what.resource();
+        event.result = what.succeeded() ? "success" : "failure";
+        event.details = write(what.details());
+        append(event);
+    }
+
     /** One writer of an organisation's chain at a time; the lock ends with the transaction. */
-    private void append(AuditEntity event) {
+    private void lock(String orgId) {
         database.createNativeQuery("select pg_advisory_xact_lock(hashtextextended('audit:' || ?1, 0))", Object.class)
-                .setParameter(1, event.orgId)
+                .setParameter(1, orgId)
                 .getResultList();
+    }
+
+    private void append(AuditEntity event) {
+        lock(event.orgId);
         List<?> last = database.createNativeQuery(
                         "select seq, hash from audit_event where org_id = ?1 order by seq desc limit 1")
                 .setParameter(1, event.orgId)

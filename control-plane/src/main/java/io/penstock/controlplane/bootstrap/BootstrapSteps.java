@@ -8,6 +8,8 @@ import io.penstock.controlplane.audit.Audit;
 import io.penstock.controlplane.credential.GroupRepository;
 import io.penstock.controlplane.org.OrganizationEntity;
 import io.penstock.controlplane.org.OrganizationRepository;
+import io.penstock.controlplane.project.DefaultReplicas;
+import io.penstock.controlplane.project.ProjectEntity;
 import io.penstock.controlplane.project.ProjectRepository;
 import io.penstock.controlplane.tenancy.Locator;
 import io.penstock.controlplane.tenancy.Principal;
@@ -34,6 +36,9 @@ class BootstrapSteps {
 
     @Inject
     ProjectRepository projects;
+
+    @Inject
+    DefaultReplicas replicas;
 
     @Inject
     AccountRepository accounts;
@@ -69,7 +74,8 @@ class BootstrapSteps {
             case PROJECT ->
                 inOrganization(plan, who, scope -> {
                     if (projects.findById(plan.projectId) == null) {
-                        projects.create(scope, plan.projectId, NAME, clock.instant());
+                        ProjectEntity project = projects.create(scope, plan.projectId, NAME, clock.instant());
+                        project.minReplicas = replicas.signupMinimum();
                         audit.success(scope, "project.created", "/v1/projects/" + plan.projectId, Map.of("name", NAME));
                     }
                 });

@@ -26,6 +26,10 @@ final class BrokerErrors {
                         ErrorCode.SUBJECT_OVERLAP,
                         "Another stream of this account already keeps these subjects. Remove the overlapping subject.");
             case 10059, 10014, 10037, 10043 -> ProblemException.notFound();
+            case 10057 ->
+                said.contains("no message found") || said.contains("stream store EOF")
+                        ? ProblemException.notFound()
+                        : of(ErrorCode.BROKER_REJECTED, "The broker refused: " + said + ".");
             case 10002, 10023, 10028, 10047 ->
                 of(ErrorCode.BROKER_REJECTED, "The account's limits leave no room for this: " + said + ".");
             case 10027 -> of(ErrorCode.BROKER_REJECTED, "The account may not have more streams.");

@@ -1,8 +1,10 @@
 package io.penstock.controlplane.broker;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.web.Names;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import java.util.List;
 import java.util.Optional;
 import org.jboss.logging.Logger;
 
@@ -18,14 +20,29 @@ public class BrokerUsage {
     Broker broker;
 
     /** Numbers of one account; `connections` is null where the broker does not tell. */
-    public record AccountUsage(long streams, long consumers, long storageBytes, long memoryBytes, Long connections) {}
+    public record AccountUsage(
+            long streams,
+            long kvBuckets,
+            long objectBuckets,
+            long consumers,
+            long storageBytes,
+            long memoryBytes,
+            Long connections) {}
 
     /** Empty when the broker cannot be asked. */
     public Optional<AccountUsage> of(String accountId) {
         try {
             JsonNode info = jetStream.call(accountId, "INFO", null);
+            List<String> names =
+                    info.path("streams").asLong() == 0 ? List.of() : jetStream.streamNames(accountId, null);
             return Optional.of(new AccountUsage(
                     info.path("streams").asLong(),
+                    names.stream()
+                            .filter(name -> Names.isBucketStream("KV_", name))
+                            .count(),
+                    names.stream()
+                            .filter(name -> Names.isBucketStream("OBJ_", name))
+                            .count(),
                     info.path("consumers").asLong(),
                     info.path("storage").asLong(),
                     info.path("memory").asLong(),

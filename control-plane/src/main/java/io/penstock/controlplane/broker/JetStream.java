@@ -1,5 +1,7 @@
 package io.penstock.controlplane.broker;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -40,7 +42,12 @@ public class JetStream {
     @Inject
     Broker broker;
 
-    private final ObjectMapper json = new ObjectMapper();
+    /** A stored message comes as one base64 string, which may be longer than Jackson allows by default. */
+    private final ObjectMapper json = new ObjectMapper(JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxStringLength(Integer.MAX_VALUE)
+                    .build())
+            .build());
 
     public JsonNode call(String accountId, String api, JsonNode body) {
         byte[] payload = body == null ? new byte[0] : body.toString().getBytes(StandardCharsets.UTF_8);
@@ -53,6 +60,20 @@ public class JetStream {
      */
     public JsonNode ensure(String accountId, String api, JsonNode body) {
         return again(() -> call(accountId, api, body));
+    }
+
+    /**
+     * Has the broker run all checks of a create or update without making the change. Throws the refusal that the real request
+     * would get, or returns the configuration that would be stored.
+     *
+     * @param request `CREATE.<stream>`, `UPDATE.<stream>` or `CONSUMER.<stream>.<consumer>`
+     */
+    public JsonNode check(String accountId, String request, JsonNode body) {
+        ObjectNode checked =
+                (ObjectNode) ensure(accountId, "STREAM.CHECK_" + request, body).path("config");
+        // The broker adds notes on its version to the metadata only when it shows a configuration; they are no change.
+        JsonNode metadata = (body.has("stream_name") ? body.path("config") : body).get("metadata");
+        return metadata == null ? checked.without("metadata") : checked.set("metadata", metadata);
     }
 
     /** Deletes: what is gone when the call is repeated went with the first attempt. */

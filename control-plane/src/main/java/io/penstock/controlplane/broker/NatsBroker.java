@@ -57,6 +57,9 @@ public class NatsBroker implements Broker {
     private static final int PINGS_UNANSWERED = 3;
     private static final Duration FIRST_NODE = Duration.ofMillis(700);
     private static final Duration NEXT_NODE = Duration.ofMillis(100);
+    /** The broker hides requests with a reply subject of this prefix, and their answers, from the tenant's clients. */
+    private static final String INBOX = "_INBOX._penstock.";
+
     private static final int NOBODY_ATTEMPTS = 10;
     private static final Duration NOBODY_GAP = Duration.ofMillis(200);
 
@@ -96,6 +99,7 @@ public class NatsBroker implements Broker {
     public Reply request(String accountId, String subject, Map<String, String> headers, byte[] payload) {
         Headers sent = new Headers();
         headers.forEach((name, value) -> sent.add(name, value));
+        requireRoom(accountId, payload.length + (sent.isEmpty() ? 0 : sent.serializedLength()));
         for (int attempt = 1; ; attempt++) {
             try (SharedConnection shared = connection(accountId)) {
                 Optional<Reply> reply = ask(shared.connection(), subject, sent, payload);
@@ -114,6 +118,33 @@ public class NatsBroker implements Broker {
         }
     }
 
+    /** The client library would throw, or the node close the connection. The limit may have been raised since we connected. */
+    private void requireRoom(String accountId, long size) {
+        if (size <= payloadLimit(accountId)) {
+            return;
+        }
+        Lane lane = lanes.get(accountId);
+        synchronized (lane) {
+            close(lane.connection);
+            lane.connection = null;
+        }
+        long limit = payloadLimit(accountId);
+        if (size > limit) {
+            throw ProblemException.of(
+                            ErrorCode.BROKER_REJECTED,
+                            "This needs a message of " + size + " bytes; the broker takes at most " + limit
+                                    + " on this account. See its limit payload_bytes.")
+                    .param("limit", limit);
+        }
+    }
+
+    private long payloadLimit(String accountId) {
+        try (SharedConnection shared = connection(accountId)) {
+            long limit = shared.connection().getMaxPayload();
+            return limit > 0 ? limit : Long.MAX_VALUE;
+        }
+    }
+
     /** Empty when nobody listens on the subject. */
     private static Optional<Reply> ask(Connection connection, String subject, Headers sent, byte[] payload) {
         try {
@@ -123,14 +154,17 @@ public class NatsBroker implements Broker {
             }
             byte[] data = answer.getData() == null ? new byte[0] : answer.getData();
             return Optional.of(new Reply(headers(answer.getHeaders()), data));
-        } catch (TimeoutException late) {
+        } catch (IllegalArgumentException unsendable) {
             throw ProblemException.of(
-                    ErrorCode.BROKER_TIMEOUT, "The broker did not answer within " + ANSWER.toSeconds() + " s.");
-        } catch (CancellationException cancelled) {
-            if (connection.getStatus() == Connection.Status.CONNECTED) {
+                    ErrorCode.BROKER_REJECTED, "This cannot be sent to the broker: " + unsendable.getMessage() + ".");
+        } catch (IllegalStateException closed) {
+            if (closed instanceof CancellationException && connection.getStatus() == Connection.Status.CONNECTED) {
                 return Optional.empty();
             }
             throw lost();
+        } catch (TimeoutException late) {
+            throw ProblemException.of(
+                    ErrorCode.BROKER_TIMEOUT, "The broker did not answer within " + ANSWER.toSeconds() + " s.");
         } catch (ExecutionException failed) {
             LOG.warnf("request on %s failed: %s", subject, failed.toString());
             throw lost();
@@ -153,16 +187,19 @@ public class NatsBroker implements Broker {
     private long count(Connection connection) throws IOException {
         long open = 0;
         boolean told = false;
+        boolean oursApart = false;
         for (JsonNode answer : askNodes(connection)) {
             for (JsonNode account : answer.at("/data/account_statz")) {
                 open += account.path("conns").asLong();
                 told = true;
+                oursApart |= account.has("management_conns");
             }
         }
         if (!told) {
             throw new IOException("no node answered");
         }
-        return Math.max(0, open - 1);
+        // A node that does not count management connections apart has ours in its number.
+        return oursApart ? open : Math.max(0, open - 1);
     }
 
     @Override
@@ -272,6 +309,8 @@ public class NatsBroker implements Broker {
                 .maxPingsOut(PINGS_UNANSWERED)
                 .noReconnect()
                 .noEcho()
+                .inboxPrefix(INBOX)
+                .supportUTF8Subjects()
                 .errorListener(new QuietErrors())
                 .build();
         try {

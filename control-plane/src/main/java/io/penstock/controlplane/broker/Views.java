@@ -37,7 +37,7 @@ public final class Views {
     }
 
     public static ObjectNode stream(String accountId, JsonNode info, boolean deletionProtection) {
-        JsonNode config = info.path("config");
+        JsonNode config = MetadataFlag.hidden(info.path("config"));
         ObjectNode out = NODES.objectNode();
         out.put("account_id", accountId);
         out.set("name", config.path("name"));
@@ -86,7 +86,7 @@ public final class Views {
 
     /** Of a stream with our own setting. */
     public static String etag(JsonNode info, boolean deletionProtection) {
-        String content = info.path("created").asText() + sorted(info.path("config"));
+        String content = info.path("created").asText() + sorted(MetadataFlag.hidden(info.path("config")));
         return Etags.ofContent(deletionProtection ? content + " protected" : content);
     }
 

@@ -103,8 +103,7 @@ public class ConsumerResource {
             return Idempotency.Answer.created(
                     made,
                     made.path("etag").asText(),
-                    "/v1/accounts/" + account + "/streams/" + stream + "/consumers/"
-                            + made.path("name").asText());
+                    Consumers.path(account, stream, made.path("name").asText()));
         });
     }
 
@@ -230,7 +229,7 @@ public class ConsumerResource {
     }
 
     private static String checked(String name) {
-        if (!name.matches(Names.BROKER)) {
+        if (!Names.isBrokerName(name)) {
             throw ProblemException.notFound();
         }
         return name;

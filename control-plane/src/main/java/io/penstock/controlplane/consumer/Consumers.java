@@ -8,6 +8,7 @@ import io.penstock.controlplane.broker.ConfigCodec;
 import io.penstock.controlplane.broker.Configs;
 import io.penstock.controlplane.broker.JetStream;
 import io.penstock.controlplane.broker.Views;
+import io.penstock.controlplane.stream.StreamKind;
 import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.Names;
 import io.penstock.controlplane.web.ProblemException;
@@ -56,7 +57,7 @@ public class Consumers {
         }
         ObjectNode given = ConfigCodec.merge(NODES.objectNode(), Configs.CONSUMER.toBroker(body));
         JsonNode name = given.path("name");
-        if (!name.isTextual() || !name.asText().matches(Names.BROKER)) {
+        if (!name.isTextual() || !Names.isBrokerName(name.asText())) {
             throw ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, "name", "pattern", Names.BROKER_RULE);
         }
         ObjectNode out = NODES.objectNode();
@@ -83,7 +84,7 @@ public class Consumers {
         ObjectNode info = NODES.objectNode();
         info.put("stream_name", stream);
         info.set("name", config.path("name"));
-        info.set("config", config);
+        info.set("config", check(account, stream, config, "create"));
         info.put("created", clock.instant().toString());
         return dryRun(account, info, NODES.objectNode(), config);
     }
@@ -153,7 +154,12 @@ public class Consumers {
     }
 
     ObjectNode tryUpdate(String account, JsonNode current, ObjectNode patch) {
-        ObjectNode config = merged(current, patch);
+        ObjectNode config = check(account, current.path("stream_name").asText(), merged(current, patch), "update");
+        if (patch.hasNonNull("pause_until")) {
+            config.set("pause_until", patch.get("pause_until"));
+        } else if (patch.has("pause_until")) {
+            config.remove("pause_until");
+        }
         ObjectNode info = current.deepCopy();
         info.set("config", config);
         return dryRun(account, info, current.path("config"), config);
@@ -176,12 +182,22 @@ public class Consumers {
         return out;
     }
 
-    private JsonNode change(String account, String stream, ObjectNode config, String action, Map<String, ?> details) {
-        String name = config.path("name").asText();
+    /** The configuration that the broker would store, or its refusal. */
+    private ObjectNode check(String account, String stream, ObjectNode config, String action) {
+        String api = "CONSUMER." + stream + "." + config.path("name").asText();
+        return jetStream.check(account, api, request(stream, config, action)).deepCopy();
+    }
+
+    private static ObjectNode request(String stream, ObjectNode config, String action) {
         ObjectNode body = NODES.objectNode();
         body.put("stream_name", stream);
         body.set("config", config);
-        body.put("action", action);
+        return body.put("action", action);
+    }
+
+    private JsonNode change(String account, String stream, ObjectNode config, String action, Map<String, ?> details) {
+        String name = config.path("name").asText();
+        ObjectNode body = request(stream, config, action);
         return audit.around(
                 account,
                 "consumer." + action + "d",
@@ -215,7 +231,24 @@ public class Consumers {
         }
         ObjectNode out = ConfigCodec.merge(config, patch);
         out.set("name", current.path("name"));
+        replaceFilter(out, patch);
         return out;
+    }
+
+    /** The two filter fields are one setting: a patch that names either replaces both, and an empty value is no filter. */
+    private static void replaceFilter(ObjectNode config, ObjectNode patch) {
+        JsonNode one = patch.path("filter_subject");
+        JsonNode many = patch.path("filter_subjects");
+        if (one.isMissingNode() && many.isMissingNode()) {
+            return;
+        }
+        config.remove(List.of("filter_subject", "filter_subjects"));
+        if (one.isTextual() && !one.asText().isEmpty()) {
+            config.set("filter_subject", one);
+        }
+        if (!many.isEmpty()) {
+            config.set("filter_subjects", many);
+        }
     }
 
     private static ObjectNode dryRun(String account, JsonNode info, JsonNode before, ObjectNode after) {
@@ -230,7 +263,7 @@ public class Consumers {
         return Views.changes(Configs.CONSUMER.toApi(before), Configs.CONSUMER.toApi(after));
     }
 
-    private static String path(String account, String stream, String consumer) {
-        return "/v1/accounts/" + account + "/streams/" + stream + "/consumers/" + consumer;
+    static String path(String account, String stream, String consumer) {
+        return StreamKind.STREAM.path(account, stream) + "/consumers/" + Names.inPath(consumer);
     }
 }

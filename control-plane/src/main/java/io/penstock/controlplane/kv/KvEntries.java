@@ -3,11 +3,16 @@ package io.penstock.controlplane.kv;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.account.AccountAccess;
+import io.penstock.controlplane.account.AccountViews;
 import io.penstock.controlplane.audit.BrokerAudit;
 import io.penstock.controlplane.broker.JetStream;
 import io.penstock.controlplane.broker.Views;
+import io.penstock.controlplane.stream.StreamAccess;
 import io.penstock.controlplane.stream.StreamKind;
+import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.web.ErrorCode;
+import io.penstock.controlplane.web.Names;
 import io.penstock.controlplane.web.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -15,6 +20,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +31,12 @@ import java.util.regex.Pattern;
 /** Entries of key-value buckets. A revision is the sequence of the message that holds the value. */
 @ApplicationScoped
 public class KvEntries {
-    private static final Pattern KEY = Pattern.compile("[-/_=.A-Za-z0-9]{1,1024}");
+    /** The keys that client libraries accept. A plain publish can store any other subject. */
+    private static final Pattern CLIENT_KEY = Pattern.compile("[-/_=.A-Za-z0-9]+");
+
+    /** Leaves room in the broker's protocol line for the bucket's name and a reply subject. */
+    private static final int LONGEST_KEY = 3_500;
+
     private static final int LARGEST = 512 << 10;
     private static final String EXPECTED = "Nats-Expected-Last-Subject-Sequence";
 
@@ -35,18 +46,33 @@ public class KvEntries {
     @Inject
     BrokerAudit audit;
 
+    @Inject
+    AccountAccess access;
+
+    @Inject
+    AccountViews accounts;
+
     /** What to set; see {@link KvResource.KvEntryPut}. `expected` is null where any value may be there. */
     record Put(byte[] value, boolean createOnly, Long expected) {}
 
     /** A value or a marker of its end. */
     record Stored(long revision, byte[] value, boolean marker, JsonNode time, String subject) {}
 
+    /** 404 for a key that cannot be the end of a subject. */
     static String checked(String key) {
-        boolean good = KEY.matcher(key).matches() && !key.startsWith(".") && !key.endsWith(".") && !key.contains("..");
+        boolean good = key.getBytes(StandardCharsets.UTF_8).length <= LONGEST_KEY
+                && Arrays.stream(key.split("\\.", -1)).allMatch(KvEntries::isToken);
         if (!good) {
             throw ProblemException.notFound();
         }
         return key;
+    }
+
+    private static boolean isToken(String token) {
+        return !token.isEmpty()
+                && !token.equals("*")
+                && !token.equals(">")
+                && token.chars().allMatch(c -> c > ' ');
     }
 
     /** The value now, or the one of a revision that history keeps. */
@@ -88,12 +114,21 @@ public class KvEntries {
     }
 
     /** Refuses what would not be stored, for a dry run too. */
-    void check(String account, String bucket, String key, Put put) {
+    void check(StreamAccess.Found found, String bucket, String key, Put put) {
+        String account = found.account();
         if (put.value().length > LARGEST) {
             throw ProblemException.invalidField(
                     ErrorCode.VALIDATION_FAILED, "value", "size", "at most 512 KiB through this API");
         }
+        requireRoom(found, put);
         Optional<Stored> last = last(account, bucket, key);
+        if (last.isEmpty() && !CLIENT_KEY.matcher(key).matches()) {
+            throw ProblemException.invalidField(
+                    ErrorCode.VALIDATION_FAILED,
+                    "key",
+                    "pattern",
+                    "clients can read only keys of letters, digits and - / _ = .");
+        }
         boolean there = last.isPresent() && !last.get().marker();
         if (put.createOnly() && there) {
             throw ProblemException.of(ErrorCode.ALREADY_EXISTS, "The key has a value.")
@@ -105,6 +140,27 @@ public class KvEntries {
                 throw changed(now);
             }
         }
+    }
+
+    private void requireRoom(StreamAccess.Found bucket, Put put) {
+        long payloadLimit = access.require(
+                bucket.account(),
+                Permission.MESSAGES_WRITE,
+                (scope, row) -> accounts.limits(row).payloadBytes());
+        if (payloadLimit >= 0 && put.value().length > payloadLimit) {
+            throw tooLarge(put, payloadLimit, "the account's limit payload_bytes");
+        }
+        long valueLimit = bucket.info().at("/config/max_msg_size").asLong();
+        if (valueLimit > 0 && put.value().length > valueLimit) {
+            throw tooLarge(put, valueLimit, "the bucket's max_value_size").param("err_code", 10054);
+        }
+    }
+
+    private static ProblemException tooLarge(Put put, long limit, String setting) {
+        return ProblemException.of(
+                        ErrorCode.BROKER_REJECTED,
+                        "The value has " + put.value().length + " bytes; " + setting + " is " + limit + ".")
+                .param("limit", limit);
     }
 
     private static ProblemException changed(long now) {
@@ -211,6 +267,7 @@ public class KvEntries {
     }
 
     private static String path(String account, String bucket, String key) {
-        return "/v1/accounts/" + account + "/kv/" + bucket + "/entries/" + key;
+        return "/v1/accounts/" + account + "/kv/" + bucket + "/entries/"
+                + (CLIENT_KEY.matcher(key).matches() ? key : Names.inPath(key));
     }
 }

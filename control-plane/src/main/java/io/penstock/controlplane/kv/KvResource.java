@@ -9,6 +9,7 @@ import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.web.Bodies;
 import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.Etags;
+import io.penstock.controlplane.web.Names;
 import io.penstock.controlplane.web.Paging;
 import io.penstock.controlplane.web.ProblemException;
 import io.penstock.controlplane.web.Requires;
@@ -42,7 +43,7 @@ import java.util.Map;
 @Produces("application/json")
 @RunOnVirtualThread
 public class KvResource {
-    private static final String REVISION = "\\d{1,19}";
+    private static final String REVISION = "\\d{1,18}";
 
     @Inject
     Buckets buckets;
@@ -197,7 +198,7 @@ public class KvResource {
         KvEntries.Put put = new KvEntries.Put(value(form), form.createOnly() != null && form.createOnly(), expected);
         StreamAccess.Found found = buckets.find(account, bucket, KvForm.KV, Permission.MESSAGES_WRITE);
         refuseMirror(found);
-        entries.check(account, bucket, checked, put);
+        entries.check(found, bucket, checked, put);
         if (dryRun) {
             return Response.ok(DryRuns.action(Map.of("entries", 1L))).build();
         }
@@ -233,6 +234,13 @@ public class KvResource {
 
     private static byte[] value(KvEntryPut form) {
         if (!"base64".equals(form.encoding())) {
+            if (!Names.isWellFormed(form.value())) {
+                throw ProblemException.invalidField(
+                        ErrorCode.VALIDATION_FAILED,
+                        "value",
+                        "utf8",
+                        "has half of a surrogate pair; send such bytes as base64");
+            }
             return form.value().getBytes(StandardCharsets.UTF_8);
         }
         try {

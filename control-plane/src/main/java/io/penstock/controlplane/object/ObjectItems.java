@@ -8,6 +8,7 @@ import io.penstock.controlplane.audit.BrokerAudit;
 import io.penstock.controlplane.broker.JetStream;
 import io.penstock.controlplane.broker.Views;
 import io.penstock.controlplane.stream.StreamKind;
+import io.penstock.controlplane.web.Names;
 import io.penstock.controlplane.web.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -20,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Objects of a bucket: what their metadata messages say. Contents are for clients. */
 @ApplicationScoped
@@ -36,16 +38,17 @@ public class ObjectItems {
     @Inject
     Clock clock;
 
+    /** An object's metadata, with the subject and the time of the message that holds it. */
+    record Stored(String subject, JsonNode time, ObjectNode meta) {}
+
     /** Objects that are there, from the position `after` on, one more than `most` if there are more. */
-    List<ObjectNode> list(String account, String bucket, String after, int most) {
-        List<ObjectNode> out = new ArrayList<>();
+    List<Stored> list(String account, String bucket, String after, int most) {
+        List<Stored> out = new ArrayList<>();
         for (String subject : jetStream
                 .subjects(account, StreamKind.OBJECT_BUCKET.stream(bucket), "$O." + bucket + ".M.>")
                 .keySet()) {
             if (after == null || subject.compareTo(after) > 0) {
-                last(account, bucket, subject)
-                        .filter(meta -> !meta.path("deleted").asBoolean())
-                        .ifPresent(meta -> out.add(((ObjectNode) meta).put("subject", subject)));
+                last(account, bucket, subject).ifPresent(out::add);
             }
             if (out.size() > most) {
                 break;
@@ -54,15 +57,21 @@ public class ObjectItems {
         return out;
     }
 
-    JsonNode get(String account, String bucket, String name) {
-        return last(account, bucket, subject(bucket, name))
-                .filter(meta -> !meta.path("deleted").asBoolean())
+    /** Most clients write the name into the subject in URL-safe base64; the Java client uses the basic alphabet. */
+    Stored get(String account, String bucket, String name) {
+        byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
+        return Stream.of(Base64.getUrlEncoder(), Base64.getEncoder())
+                .map(alphabet -> "$O." + bucket + ".M." + alphabet.encodeToString(bytes))
+                .distinct()
+                .flatMap(subject -> last(account, bucket, subject).stream())
+                .findFirst()
                 .orElseThrow(ProblemException::notFound);
     }
 
     /** Marks the object as deleted and removes its chunks, as clients do. */
     void delete(String account, String bucket, String name) {
-        ObjectNode meta = get(account, bucket, name).deepCopy();
+        Stored stored = get(account, bucket, name);
+        ObjectNode meta = stored.meta().deepCopy();
         String chunks = "$O." + bucket + ".C." + meta.path("nuid").asText();
         meta.put("deleted", true);
         meta.put("size", 0);
@@ -72,12 +81,13 @@ public class ObjectItems {
         audit.around(
                 account,
                 "object.deleted",
-                "/v1/accounts/" + account + "/objects/" + bucket + "/items/" + name,
+                "/v1/accounts/" + account + "/objects/" + bucket + "/items/"
+                        + Names.inPath(name).replace("%2F", "/"),
                 Map.of("name", name),
                 () -> {
                     jetStream.publish(
                             account,
-                            subject(bucket, name),
+                            stored.subject(),
                             Map.of("Nats-Rollup", "sub"),
                             meta.toString().getBytes(StandardCharsets.UTF_8));
                     ObjectNode filter = JsonNodeFactory.instance.objectNode().put("filter", chunks);
@@ -85,24 +95,28 @@ public class ObjectItems {
                 });
     }
 
-    private Optional<JsonNode> last(String account, String bucket, String subject) {
+    /** Empty for a deleted object too. */
+    private Optional<Stored> last(String account, String bucket, String subject) {
         ObjectNode query = JsonNodeFactory.instance.objectNode().put("last_by_subj", subject);
         return jetStream
                 .message(account, StreamKind.OBJECT_BUCKET.stream(bucket), query)
-                .flatMap(message -> parse(message.path("data").asText("")));
+                .flatMap(message -> parse(message.path("data").asText(""))
+                        .filter(meta -> !meta.path("deleted").asBoolean())
+                        .map(meta -> new Stored(subject, message.path("time"), meta)));
     }
 
     /** Empty for what no client would have written. */
-    private Optional<JsonNode> parse(String base64) {
+    private Optional<ObjectNode> parse(String base64) {
         try {
             JsonNode meta = json.readTree(Base64.getDecoder().decode(base64));
-            return meta.isObject() ? Optional.of(meta) : Optional.empty();
+            return meta instanceof ObjectNode object ? Optional.of(object) : Optional.empty();
         } catch (IOException | IllegalArgumentException malformed) {
             return Optional.empty();
         }
     }
 
-    static ObjectResource.ObjectItem view(JsonNode meta) {
+    static ObjectResource.ObjectItem view(Stored stored) {
+        JsonNode meta = stored.meta();
         Map<String, String> metadata = new LinkedHashMap<>();
         meta.path("metadata")
                 .properties()
@@ -114,7 +128,7 @@ public class ObjectItems {
                 meta.path("size").asLong(),
                 meta.path("chunks").asLong(),
                 text(meta, "digest"),
-                Views.time(meta.path("mtime")),
+                Views.time(stored.time()),
                 metadata,
                 link.isObject()
                         ? new ObjectResource.ObjectLink(link.path("bucket").asText(), text(link, "name"))
@@ -124,9 +138,5 @@ public class ObjectItems {
     private static String text(JsonNode node, String field) {
         String value = node.path(field).asText("");
         return value.isEmpty() ? null : value;
-    }
-
-    private static String subject(String bucket, String name) {
-        return "$O." + bucket + ".M." + Base64.getUrlEncoder().encodeToString(name.getBytes(StandardCharsets.UTF_8));
     }
 }

@@ -125,7 +125,7 @@ public class ObjectResource {
         return paging.page(
                 window,
                 items.list(account, bucket, window.after(), window.size()),
-                meta -> meta.path("subject").asText(),
+                ObjectItems.Stored::subject,
                 ObjectItems::view);
     }
 
@@ -133,9 +133,12 @@ public class ObjectResource {
     @Requires(Permission.OBJECTS_READ)
     @Path("/{bucket}/items/{item:.+}")
     public ObjectItem getItem(
-            @PathParam("account") String account, @PathParam("bucket") String bucket, @PathParam("item") String item) {
+            @PathParam("account") String account,
+            @PathParam("bucket") String bucket,
+            @PathParam("item") String item,
+            @QueryParam("name") String name) {
         buckets.find(account, bucket, ObjectForm.OBJECTS, Permission.OBJECTS_READ);
-        return ObjectItems.view(items.get(account, bucket, item));
+        return ObjectItems.view(items.get(account, bucket, name == null ? item : name));
     }
 
     @DELETE
@@ -145,13 +148,15 @@ public class ObjectResource {
             @PathParam("account") String account,
             @PathParam("bucket") String bucket,
             @PathParam("item") String item,
+            @QueryParam("name") String name,
             @QueryParam("dry_run") boolean dryRun) {
         buckets.find(account, bucket, ObjectForm.OBJECTS, Permission.OBJECTS_WRITE);
+        String object = name == null ? item : name;
         if (dryRun) {
-            long size = items.get(account, bucket, item).path("size").asLong();
+            long size = items.get(account, bucket, object).meta().path("size").asLong();
             return Response.ok(DryRuns.action(Map.of("bytes", size))).build();
         }
-        items.delete(account, bucket, item);
+        items.delete(account, bucket, object);
         return Response.noContent().build();
     }
 }

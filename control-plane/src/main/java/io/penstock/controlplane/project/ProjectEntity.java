@@ -21,6 +21,10 @@ public class ProjectEntity extends TenantEntity {
     @Column(name = "deletion_protection")
     public boolean deletionProtection;
 
+    /** The fewest replicas of a new stream, unless its creator asks for one on purpose. */
+    @Column(name = "min_replicas")
+    public int minReplicas = 1;
+
     /** Set while accounts of a deleted project can still be restored. */
     @Column(name = "deleted_at")
     public Instant deletedAt;

@@ -113,6 +113,8 @@ public class ProjectResource {
             Instant updatedAt,
             long accountCount,
             int defaultReplicas,
+            int minReplicas,
+            int maxReplicas,
             String etag)
             implements Shown {}
 
@@ -127,7 +129,8 @@ public class ProjectResource {
             @Pattern(regexp = ENVIRONMENT, message = ENVIRONMENT_RULE)
             String environment,
 
-            Boolean deletionProtection) {}
+            Boolean deletionProtection,
+            Integer minReplicas) {}
 
     /** What may be changed. */
     public record ProjectPatch(
@@ -140,7 +143,8 @@ public class ProjectResource {
             @Pattern(regexp = ENVIRONMENT, message = ENVIRONMENT_RULE)
             String environment,
 
-            Boolean deletionProtection) {}
+            Boolean deletionProtection,
+            Integer minReplicas) {}
 
     @GET
     @Requires(value = Permission.PROJECTS_READ, somewhere = true)
@@ -179,6 +183,7 @@ public class ProjectResource {
         row.description = form.description() == null ? "" : form.description();
         row.environment = form.environment() == null ? "development" : form.environment();
         row.deletionProtection = form.deletionProtection() != null && form.deletionProtection();
+        row.minReplicas = form.minReplicas() == null ? 1 : replicas.checkedMinimum(form.minReplicas());
         projects.flush();
         audit.success(scope, "project.created", "/v1/projects/" + row.id, Map.of("name", row.name));
         return view(row, 0);
@@ -214,6 +219,9 @@ public class ProjectResource {
         row.environment = patch.environment() == null ? row.environment : patch.environment();
         row.deletionProtection =
                 patch.deletionProtection() == null ? row.deletionProtection : patch.deletionProtection();
+        if (patch.minReplicas() != null && patch.minReplicas() != row.minReplicas) {
+            row.minReplicas = replicas.checkedMinimum(patch.minReplicas());
+        }
         Outcome<Project> outcome = Outcome.changed(before, view(row));
         JsonNode changes = dryRuns.view(outcome).changes();
         if (changes.isEmpty()) {
@@ -221,7 +229,7 @@ public class ProjectResource {
         }
         row.updatedAt = clock.instant();
         projects.flush();
-        if (!row.environment.equals(before.environment())) {
+        if (!row.environment.equals(before.environment()) || row.minReplicas != before.minReplicas()) {
             // Their claims say how many replicas a stream gets.
             accounts.list("projectId = ?1 and deletedAt is null order by id", id)
                     .forEach(account -> queue.touch(scope.orgId(), account.id));
@@ -283,6 +291,8 @@ public class ProjectResource {
                 row.updatedAt,
                 accountCount,
                 replicas.of(row),
+                row.minReplicas,
+                replicas.most(),
                 Etags.ofVersion(row.version));
     }
 }

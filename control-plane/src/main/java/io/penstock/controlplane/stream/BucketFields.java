@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.LongNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.penstock.controlplane.broker.MetadataFlag;
 import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.ProblemException;
 import java.util.Map;
@@ -18,7 +19,6 @@ public final class BucketFields {
     private static final Map<String, JsonNode> SAME = Map.of(
             "description", TextNode.valueOf(""),
             "storage", TextNode.valueOf("file"),
-            "num_replicas", LongNode.valueOf(1),
             "max_bytes", LongNode.valueOf(-1));
 
     private BucketFields() {}
@@ -30,7 +30,7 @@ public final class BucketFields {
                 stream.set(field, settings.get(field).isNull() ? unset : settings.get(field));
             }
         });
-        for (String field : new String[] {"placement", "metadata"}) {
+        for (String field : new String[] {"placement", "metadata", "num_replicas"}) {
             if (settings.has(field)) {
                 stream.set(field, settings.get(field));
             }
@@ -53,13 +53,14 @@ public final class BucketFields {
     public static ObjectNode ofStream(JsonNode config) {
         ObjectNode out = NODES.objectNode();
         SAME.forEach((field, unset) -> out.set(field, config.hasNonNull(field) ? config.get(field) : unset));
+        out.put("num_replicas", config.path("num_replicas").asLong(1));
         out.set("ttl", LongNode.valueOf(config.path("max_age").asLong()));
         out.set(
                 "compression",
                 BooleanNode.valueOf("s2".equals(config.path("compression").asText())));
         out.set("placement", orNull(config, "placement"));
         ObjectNode metadata = out.putObject("metadata");
-        config.path("metadata").properties().forEach(entry -> {
+        MetadataFlag.hidden(config).path("metadata").properties().forEach(entry -> {
             // The broker keeps notes of its own there.
             if (!entry.getKey().startsWith("_nats.")) {
                 metadata.set(entry.getKey(), entry.getValue());

@@ -1,6 +1,7 @@
 package io.penstock.controlplane.stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.broker.ConfigCodec;
@@ -13,6 +14,7 @@ import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.Etags;
 import io.penstock.controlplane.web.Idempotency;
 import io.penstock.controlplane.web.Listing;
+import io.penstock.controlplane.web.Names;
 import io.penstock.controlplane.web.Paging;
 import io.penstock.controlplane.web.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -27,13 +29,18 @@ import java.util.Map;
 @ApplicationScoped
 public class Buckets {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
-    private static final String NAME = "[A-Za-z0-9_-]{1,251}";
 
     @Inject
     StreamAccess access;
 
     @Inject
     Streams streams;
+
+    @Inject
+    Removals removals;
+
+    @Inject
+    ObjectMapper json;
 
     @Inject
     Paging paging;
@@ -79,7 +86,7 @@ public class Buckets {
         Boolean protection = StreamForms.takeProtection(given);
         ObjectNode settings = ConfigCodec.merge(NODES.objectNode(), form.codec().toBroker(given));
         String name = settings.path("name").asText();
-        if (!name.matches(NAME)) {
+        if (!name.matches(Names.BUCKET)) {
             throw ProblemException.invalidField(
                     ErrorCode.VALIDATION_FAILED, "name", "pattern", "1 to 251 letters, digits, _ and -");
         }
@@ -90,7 +97,8 @@ public class Buckets {
                 protection == null ? ground.protects() : protection,
                 replaceDeleted);
         if (dryRun) {
-            return changed(NODES.objectNode(), view(form, streams.tryCreate(account, ground, wish)));
+            return Response.ok(changed(NODES.objectNode(), view(form, streams.tryCreate(account, ground, wish))))
+                    .build();
         }
         return idempotency.onceResuming(body, earlier -> {
             ObjectNode made = view(form, streams.create(account, ground, wish.after(earlier)));
@@ -119,10 +127,14 @@ public class Buckets {
         ObjectNode before = view(form, current);
         Etags.require(ifMatch, before.path("etag").asText());
         ObjectNode patch = form.patch(current.info().path("config"), settings);
+        ObjectNode config = streams.edited(current, patch, protection, permission);
         if (dryRun) {
-            return changed(before, view(form, streams.tryUpdate(current, patch, protection)));
+            StreamAccess.Found after = streams.tryUpdate(current, config);
+            ObjectNode out = json.valueToTree(changed(before, view(form, after)));
+            out.set("impact", removals.impact(current, after.info().path("config")));
+            return Response.ok(out).build();
         }
-        return answer(view(form, streams.update(current, form.kind(), patch, protection)));
+        return answer(view(form, streams.update(current, form.kind(), config)));
     }
 
     public Response delete(
@@ -201,12 +213,11 @@ public class Buckets {
                 "consumers", info.at("/state/consumer_count").asLong());
     }
 
-    private static Response changed(ObjectNode before, ObjectNode after) {
+    private static DryRun changed(ObjectNode before, ObjectNode after) {
         before.remove("etag");
         after.remove(List.of("etag", "created_at", "cluster", "bytes", "values"));
         before.remove(List.of("created_at", "cluster", "bytes", "values"));
-        return Response.ok(new DryRun(true, Views.changes(before, after), Map.of(), List.of(), null))
-                .build();
+        return new DryRun(true, Views.changes(before, after), Map.of(), List.of(), null);
     }
 
     private static Response answer(ObjectNode shown) {

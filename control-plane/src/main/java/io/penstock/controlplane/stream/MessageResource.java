@@ -32,8 +32,6 @@ public class MessageResource {
     private static final int MAX_PAGE = 100;
     /** Payload bytes shown of each message without `max_payload`. */
     private static final int PREVIEW = 16_384;
-    /** Payload bytes shown of one message at most. */
-    private static final int WHOLE = 8 << 20;
 
     @Inject
     StreamAccess access;
@@ -86,7 +84,7 @@ public class MessageResource {
         ObjectNode query = JsonNodeFactory.instance.objectNode().put("seq", number);
         return jetStream
                 .message(account, stream, query)
-                .map(message -> Messages.view(message, WHOLE))
+                .map(message -> Messages.view(message, Integer.MAX_VALUE))
                 .orElseThrow(ProblemException::notFound);
     }
 
@@ -102,6 +100,7 @@ public class MessageResource {
         long number = sequence(seq);
         access.require(account, stream, Permission.STREAMS_WRITE);
         if (dryRun) {
+            StreamForms.requireAllowed(jetStream.stream(account, stream), "deny_delete");
             ObjectNode wanted = JsonNodeFactory.instance.objectNode().put("seq", number);
             if (jetStream.message(account, stream, wanted).isEmpty()) {
                 throw ProblemException.notFound();
@@ -113,7 +112,7 @@ public class MessageResource {
         audit.around(
                 account,
                 "message.deleted",
-                "/v1/accounts/" + account + "/streams/" + stream + "/messages/" + seq,
+                StreamKind.STREAM.path(account, stream) + "/messages/" + seq,
                 Map.of("erase", erase),
                 () -> jetStream.call(account, "STREAM.MSG.DELETE." + stream, body));
         return Response.noContent().build();

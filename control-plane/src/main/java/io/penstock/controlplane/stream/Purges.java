@@ -10,6 +10,7 @@ import io.penstock.controlplane.web.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.validation.constraints.Pattern;
+import java.math.BigInteger;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
@@ -42,6 +43,15 @@ public class Purges {
             throw ProblemException.invalidField(
                     ErrorCode.VALIDATION_FAILED, "keep", "exclusive", "give `seq` or `keep`, not both");
         }
+        requireInRange("seq", form.seq());
+        requireInRange("keep", form.keep());
+    }
+
+    private static void requireInRange(String field, String digits) {
+        if (digits != null && new BigInteger(digits).bitLength() >= Long.SIZE) {
+            throw ProblemException.invalidField(
+                    ErrorCode.VALIDATION_FAILED, field, "range", "at most " + Long.MAX_VALUE);
+        }
     }
 
     String purge(String account, String stream, PurgeRequest form) {
@@ -62,7 +72,7 @@ public class Purges {
         JsonNode answer = audit.around(
                 account,
                 "stream.purged",
-                "/v1/accounts/" + account + "/streams/" + stream,
+                StreamKind.STREAM.path(account, stream),
                 details,
                 () -> jetStream.call(account, "STREAM.PURGE." + stream, body));
         return answer.path("purged").asText("0");
@@ -73,7 +83,9 @@ public class Purges {
         if (form.seq() != null) {
             query.put("deleted_details", true);
         }
-        JsonNode state = jetStream.stream(account, stream, query).path("state");
+        JsonNode info = jetStream.stream(account, stream, query);
+        StreamForms.requireAllowed(info, "deny_purge");
+        JsonNode state = info.path("state");
         if (form.subject() != null) {
             if (form.seq() != null) {
                 return new WouldPurge(null, null);
@@ -96,7 +108,7 @@ public class Purges {
         return form.keep() == null ? messages : Math.max(0, messages - Long.parseUnsignedLong(form.keep()));
     }
 
-    private static long before(JsonNode state, long seq) {
+    static long before(JsonNode state, long seq) {
         long first = state.path("first_seq").asLong();
         long last = state.path("last_seq").asLong();
         if (seq <= first || state.path("messages").asLong() == 0) {

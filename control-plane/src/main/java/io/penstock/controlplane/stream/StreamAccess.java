@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.account.AccountAccess;
 import io.penstock.controlplane.broker.JetStream;
+import io.penstock.controlplane.broker.MetadataFlag;
 import io.penstock.controlplane.broker.Views;
 import io.penstock.controlplane.project.DefaultReplicas;
 import io.penstock.controlplane.project.ProjectEntity;
@@ -42,6 +43,11 @@ public class StreamAccess {
 
     /** A living stream. */
     public record Found(String account, JsonNode info, boolean deletionProtection) {
+        /** A client may have set the protection in the metadata when it made the stream. */
+        public Found {
+            deletionProtection = deletionProtection || MetadataFlag.DELETION_PROTECTION.isSet(info.path("config"));
+        }
+
         public String name() {
             return info.at("/config/name").asText();
         }
@@ -55,11 +61,11 @@ public class StreamAccess {
      * What is known before a stream is made: the record under its name, whether new ones are protected, and how many
      * replicas they get when nobody says.
      */
-    public record Ground(Optional<StreamRecord> record, boolean protects, int replicas) {}
+    record Ground(Optional<StreamRecord> record, boolean protects, ReplicaRule replicas) {}
 
     /** 404 for a name that no stream can have. */
     public static String checked(String name) {
-        if (!name.matches(Names.BROKER)) {
+        if (!Names.isBrokerName(name)) {
             throw ProblemException.notFound();
         }
         return name;
@@ -108,10 +114,13 @@ public class StreamAccess {
                 .orElseThrow(() -> ProblemException.of(ErrorCode.STATE_CONFLICT, "It is not deleted."));
     }
 
-    public Ground ground(String account, String name, Permission permission) {
+    Ground ground(String account, String name, Permission permission) {
         return access.require(account, permission, (scope, row) -> {
             ProjectEntity project = projects.findById(row.projectId);
-            return new Ground(records.find(account, name), project.isProduction(), replicas.of(project));
+            return new Ground(
+                    records.find(account, name),
+                    project.isProduction(),
+                    new ReplicaRule(replicas.of(project), project.minReplicas));
         });
     }
 

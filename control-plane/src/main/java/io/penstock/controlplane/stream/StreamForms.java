@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.broker.ConfigCodec;
+import io.penstock.controlplane.broker.MetadataFlag;
 import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.Names;
 import io.penstock.controlplane.web.ProblemException;
@@ -17,6 +18,7 @@ public final class StreamForms {
 
     /** Takes our own setting out of a body; null when it does not say. */
     public static Boolean takeProtection(ObjectNode body) {
+        MetadataFlag.refuseIn(body);
         JsonNode given = body.remove("deletion_protection");
         if (given == null) {
             return null;
@@ -30,17 +32,13 @@ public final class StreamForms {
 
     static void requireName(ObjectNode config) {
         JsonNode name = config.path("name");
-        if (!name.isTextual() || !name.asText().matches(Names.BROKER)) {
+        if (!name.isTextual() || !Names.isBrokerName(name.asText())) {
             throw ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, "name", "pattern", Names.BROKER_RULE);
         }
     }
 
-    /**
-     * What the broker would fill in, spelled out, so that a dry run shows it.
-     *
-     * @param replicas how many the stream has when the configuration does not say
-     */
-    public static ObjectNode withDefaults(ObjectNode config, int replicas) {
+    /** What the broker would fill in, spelled out, so that a dry run shows it. */
+    static ObjectNode withDefaults(ObjectNode config, ReplicaRule replicas) {
         ObjectNode defaults = NODES.objectNode();
         boolean ownSubjects = !config.hasNonNull("mirror") && !config.hasNonNull("sources");
         if (ownSubjects) {
@@ -48,12 +46,24 @@ public final class StreamForms {
         }
         defaults.put("retention", "limits");
         defaults.put("storage", "file");
-        defaults.put("num_replicas", replicas);
+
         for (String limit : List.of("max_consumers", "max_msgs", "max_msgs_per_subject", "max_bytes", "max_msg_size")) {
             defaults.put(limit, -1);
         }
         defaults.put("max_age", 0);
         defaults.put("discard", "old");
-        return ConfigCodec.merge(defaults, ConfigCodec.merge(NODES.objectNode(), config));
+        return replicas.apply(
+                ConfigCodec.merge(defaults, ConfigCodec.merge(NODES.objectNode(), config)),
+                config.path("num_replicas"));
+    }
+
+    /** Refuses, for a dry run, what the broker refuses on a sealed stream or one with the flag `deny`. */
+    static void requireAllowed(JsonNode info, String deny) {
+        for (String flag : List.of("sealed", deny)) {
+            if (info.path("config").path(flag).asBoolean()) {
+                throw ProblemException.of(
+                        ErrorCode.BROKER_REJECTED, "The broker would refuse: the stream has " + flag + " set.");
+            }
+        }
     }
 }

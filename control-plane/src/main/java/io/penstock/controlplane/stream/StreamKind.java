@@ -1,5 +1,7 @@
 package io.penstock.controlplane.stream;
 
+import io.penstock.controlplane.web.Names;
+
 /** What a stream is to the user, by the conventions that all clients keep. */
 public enum StreamKind {
     /** A stream as such. */
@@ -35,15 +37,15 @@ public enum StreamKind {
     }
 
     public boolean holds(String stream) {
-        return stream.startsWith(prefix) && stream.length() > prefix.length();
+        return this == STREAM ? !stream.isEmpty() : Names.isBucketStream(prefix, stream);
     }
 
     /** The address of what this stream is to the user. */
     public String path(String account, String stream) {
-        return "/v1/accounts/" + account + "/" + collection + "/" + name(stream);
+        return "/v1/accounts/" + account + "/" + collection + "/" + Names.inPath(name(stream));
     }
 
-    static StreamKind of(String stream) {
+    public static StreamKind of(String stream) {
         return KV_BUCKET.holds(stream) ? KV_BUCKET : OBJECT_BUCKET.holds(stream) ? OBJECT_BUCKET : STREAM;
     }
 }

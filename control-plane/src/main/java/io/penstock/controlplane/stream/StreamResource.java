@@ -21,6 +21,7 @@ import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.Consumes;
 import jakarta.ws.rs.DELETE;
+import jakarta.ws.rs.DefaultValue;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.HeaderParam;
 import jakarta.ws.rs.PATCH;
@@ -56,6 +57,9 @@ public class StreamResource {
     Purges purges;
 
     @Inject
+    Removals removals;
+
+    @Inject
     Paging paging;
 
     @Inject
@@ -73,11 +77,13 @@ public class StreamResource {
             @PathParam("account") String account,
             @QueryParam("subject") String subject,
             @QueryParam("allow_stale") boolean allowStale,
+            @QueryParam("include_buckets") @DefaultValue("true") boolean includeBuckets,
             @Context UriInfo uri) {
         return Listing.page(
                 paging,
                 uri,
                 access.list(account, subject, StreamKind.STREAM, Permission.STREAMS_READ, allowStale).stream()
+                        .filter(found -> includeBuckets || StreamKind.of(found.name()) == StreamKind.STREAM)
                         .map(StreamAccess::view)
                         .toList());
     }
@@ -102,14 +108,13 @@ public class StreamResource {
                 replaceDeleted);
         if (dryRun) {
             StreamAccess.Found made = streams.tryCreate(account, ground, wish);
-            return dryRun(made, Views.changes(NODES.objectNode(), Configs.STREAM.toApi(wish.config())));
+            return Response.ok(dryRun(made, Views.changes(NODES.objectNode(), Streams.shown(wish.config()))))
+                    .build();
         }
         return idempotency.onceResuming(body, earlier -> {
             ObjectNode made = StreamAccess.view(streams.create(account, ground, wish.after(earlier)));
             return Idempotency.Answer.created(
-                    made,
-                    made.path("etag").asText(),
-                    "/v1/accounts/" + account + "/streams/" + made.path("name").asText());
+                    made, made.path("etag").asText(), StreamKind.STREAM.path(account, wish.name()));
         });
     }
 
@@ -135,11 +140,15 @@ public class StreamResource {
         ObjectNode patch = Configs.STREAM.toBroker(given);
         StreamAccess.Found current = access.find(account, stream, Permission.STREAMS_WRITE);
         Etags.require(ifMatch, current.etag());
+        ObjectNode config = streams.edited(current, patch, protection, Permission.STREAMS_WRITE);
         if (dryRun) {
-            StreamAccess.Found after = streams.tryUpdate(current, patch, protection);
-            return dryRun(after, Streams.changes(current, after.info().path("config")));
+            StreamAccess.Found after = streams.tryUpdate(current, config);
+            JsonNode next = after.info().path("config");
+            ObjectNode out = dryRun(after, Streams.changes(current, next));
+            out.set("impact", removals.impact(current, next));
+            return Response.ok(out).build();
         }
-        return answer(streams.update(current, StreamKind.STREAM, patch, protection));
+        return answer(streams.update(current, StreamKind.STREAM, config));
     }
 
     @DELETE
@@ -237,13 +246,13 @@ public class StreamResource {
         return paging.slice(window, all, SubjectCount::subject);
     }
 
-    private static Response dryRun(StreamAccess.Found after, JsonNode changes) {
+    private static ObjectNode dryRun(StreamAccess.Found after, JsonNode changes) {
         ObjectNode out = NODES.objectNode();
         out.put("valid", true);
         out.set("stream", StreamAccess.view(after));
         out.set("changes", changes);
         out.set("affected", Streams.affected(NODES.objectNode()));
-        return Response.ok(out).build();
+        return out;
     }
 
     private static Response answer(StreamAccess.Found found) {

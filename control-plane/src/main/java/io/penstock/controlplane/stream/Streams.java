@@ -7,6 +7,7 @@ import io.penstock.controlplane.audit.BrokerAudit;
 import io.penstock.controlplane.broker.ConfigCodec;
 import io.penstock.controlplane.broker.Configs;
 import io.penstock.controlplane.broker.JetStream;
+import io.penstock.controlplane.broker.MetadataFlag;
 import io.penstock.controlplane.broker.Views;
 import io.penstock.controlplane.stream.StreamAccess.Found;
 import io.penstock.controlplane.tenancy.Permission;
@@ -44,6 +45,9 @@ public class Streams {
     Trash trash;
 
     @Inject
+    StreamChecks checks;
+
+    @Inject
     BrokerAudit audit;
 
     @Inject
@@ -77,18 +81,26 @@ public class Streams {
         String name() {
             return config.path("name").asText();
         }
+
+        ObjectNode forBroker() {
+            return MetadataFlag.DELETION_PROTECTION.set(config, deletionProtection);
+        }
     }
 
-    public Found create(String account, StreamAccess.Ground ground, Wish wish) {
-        boolean replaced = makeRoom(account, ground, wish, false);
+    Found create(String account, StreamAccess.Ground ground, Wish wish) {
+        toReplace(account, ground, wish).ifPresent(deleted -> {
+            // The deleted stream is lost for good, so the broker must be willing to make the new one.
+            checks.replace(account, wish.forBroker(), jetStream.stream(account, wish.name()));
+            trash.purge(deleted);
+        });
         JsonNode info = audit.around(
                 account,
                 wish.kind().noun() + ".created",
                 wish.kind().path(account, wish.name()),
-                Map.of("config", Configs.STREAM.toApi(wish.config())),
-                () -> jetStream.ensure(account, "STREAM.CREATE." + wish.name(), wish.config()),
+                Map.of("config", shown(wish.config())),
+                () -> jetStream.ensure(account, "STREAM.CREATE." + wish.name(), wish.forBroker()),
                 (scope, made) -> {
-                    if (replaced) {
+                    if (ground.record().isPresent()) {
                         trash.forget(account, wish.name());
                     }
                     if (wish.deletionProtection()) {
@@ -98,30 +110,31 @@ public class Streams {
         return new Found(account, info, wish.deletionProtection());
     }
 
-    /** Checks what the broker would check, as far as it can be asked without making the stream. */
-    public Found tryCreate(String account, StreamAccess.Ground ground, Wish wish) {
-        makeRoom(account, ground, wish, true);
-        requireNoOverlap(account, wish.name(), wish.config());
+    /** The stream as {@link #create} would make it, or the refusal that it would get. */
+    Found tryCreate(String account, StreamAccess.Ground ground, Wish wish) {
+        JsonNode config = toReplace(account, ground, wish).isPresent()
+                ? checks.replace(account, wish.forBroker(), jetStream.stream(account, wish.name()))
+                : checks.create(account, wish.forBroker());
         ObjectNode info = NODES.objectNode();
-        info.set("config", wish.config());
+        info.set("config", config);
         info.put("created", clock.instant().toString());
         return new Found(account, info, wish.deletionProtection());
     }
 
-    /** Refuses a name that is taken, by a deleted stream too unless that is to be replaced. Returns whether one was removed. */
-    private boolean makeRoom(String account, StreamAccess.Ground ground, Wish wish, boolean dryRun) {
+    /** Refuses a name that is taken, by a deleted stream too unless that is to be replaced. Returns the one to replace. */
+    private Optional<StreamRecord> toReplace(String account, StreamAccess.Ground ground, Wish wish) {
         JsonNode there;
         try {
             there = jetStream.stream(account, wish.name());
         } catch (ProblemException absent) {
             if (absent.code() == ErrorCode.NOT_FOUND) {
-                return ground.record().isPresent();
+                return Optional.empty();
             }
             throw absent;
         }
         StreamRecord deleted = ground.record().filter(one -> one.deleted(there)).orElse(null);
         if (deleted == null && Views.madeSince(there, wish.earlier())) {
-            return ground.record().isPresent();
+            return Optional.empty();
         }
         if (deleted == null) {
             throw ProblemException.of(ErrorCode.ALREADY_EXISTS, "The name is taken here. Choose another one.")
@@ -136,16 +149,27 @@ public class Streams {
                     .param("recoverable", true)
                     .param("purge_at", JsonSettings.format(deleted.purgeAt()));
         }
-        if (!dryRun) {
-            trash.purge(deleted);
-        }
-        return true;
+        return Optional.of(deleted);
     }
 
-    /** `deletionProtection` null leaves it; a patch without broker fields leaves the broker alone. */
-    public Found update(Found current, StreamKind kind, ObjectNode patch, Boolean deletionProtection) {
-        boolean protection = deletionProtection == null ? current.deletionProtection() : deletionProtection;
-        ObjectNode config = merged(current.info(), patch);
+    /** The broker's configuration after a merge patch. `deletionProtection` null leaves it. */
+    ObjectNode edited(Found current, ObjectNode patch, Boolean deletionProtection, Permission permission) {
+        JsonNode before = current.info().path("config");
+        ObjectNode config = MetadataFlag.SINGLE_REPLICA.set(
+                merged(current.info(), patch), MetadataFlag.SINGLE_REPLICA.isSet(before));
+        JsonNode replicas = patch.path("num_replicas");
+        if (!replicas.isMissingNode() && !ConfigCodec.same(replicas, before.get("num_replicas"))) {
+            config = access.ground(current.account(), current.name(), permission)
+                    .replicas()
+                    .apply(config, replicas);
+        }
+        return MetadataFlag.DELETION_PROTECTION.set(
+                config, deletionProtection == null ? current.deletionProtection() : deletionProtection);
+    }
+
+    /** Stores a configuration that {@link #edited} gave. */
+    Found update(Found current, StreamKind kind, ObjectNode config) {
+        boolean protection = MetadataFlag.DELETION_PROTECTION.isSet(config);
         boolean same = config.equals(current.info().path("config"));
         if (same && protection == current.deletionProtection()) {
             return current;
@@ -166,19 +190,22 @@ public class Streams {
         return new Found(account, info, protection);
     }
 
-    public Found tryUpdate(Found current, ObjectNode patch, Boolean deletionProtection) {
-        ObjectNode config = merged(current.info(), patch);
-        requireNoOverlap(current.account(), current.name(), config);
+    /** The stream as {@link #update} would leave it, or the refusal that it would get. */
+    Found tryUpdate(Found current, ObjectNode config) {
+        if (config.equals(current.info().path("config"))) {
+            return new Found(current.account(), current.info(), false);
+        }
         ObjectNode info = current.info().deepCopy();
-        info.set("config", config);
-        return new Found(
-                current.account(),
-                info,
-                deletionProtection == null ? current.deletionProtection() : deletionProtection);
+        info.set("config", checks.update(current.account(), config));
+        return new Found(current.account(), info, false);
     }
 
     static JsonNode changes(Found before, JsonNode after) {
-        return Views.changes(Configs.STREAM.toApi(before.info().path("config")), Configs.STREAM.toApi(after));
+        return Views.changes(shown(before.info().path("config")), shown(after));
+    }
+
+    static ObjectNode shown(JsonNode config) {
+        return Configs.STREAM.toApi(MetadataFlag.hidden(config));
     }
 
     /** Until when a deletion now could be taken back; null when it would be final. */
@@ -270,8 +297,7 @@ public class Streams {
 
     /** The stream as a restore would make it. */
     Found tryRestore(StreamRecord record) {
-        JsonNode config = trash.savedConfig(record);
-        requireNoOverlap(record.account(), record.name(), config);
+        JsonNode config = checks.update(record.account(), trash.savedConfig(record));
         ObjectNode info = jetStream.stream(record.account(), record.name()).deepCopy();
         info.set("config", config);
         return new Found(record.account(), info, false);
@@ -284,23 +310,6 @@ public class Streams {
         out.put("bytes", state.path("bytes").asLong());
         out.put("consumers", state.path("consumer_count").asLong());
         return out;
-    }
-
-    private void requireNoOverlap(String account, String name, JsonNode config) {
-        for (JsonNode subject : config.path("subjects")) {
-            List<String> holders = jetStream.streamNames(account, subject.asText()).stream()
-                    .filter(holder -> !holder.equals(name))
-                    .toList();
-            if (!holders.isEmpty()) {
-                throw ProblemException.invalidField(
-                                ErrorCode.SUBJECT_OVERLAP,
-                                "subjects",
-                                "overlap",
-                                subject.asText() + " belongs to " + String.join(", ", holders) + " already")
-                        .param("err_code", 10065)
-                        .param("streams", holders);
-            }
-        }
     }
 
     private static ObjectNode merged(JsonNode current, ObjectNode patch) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.broker.JetStream;
+import io.penstock.controlplane.broker.MetadataFlag;
 import io.penstock.controlplane.operation.DueHandler;
 import io.penstock.controlplane.operation.DueTasks;
 import io.penstock.controlplane.tenancy.Scope;
@@ -23,7 +24,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 /**
  * Deleted streams until they are purged. The stream stays in the broker under its name, hidden here and closed there: it takes no more
  * messages (its subjects are exchanged for one that nobody publishes on, its sources are cut), it loses none (no age limit), and its
- * consumers are paused. A restore gives all of that back.
+ * consumers are paused. It is protected, so that no client deletes it for good. A restore gives all of that back.
  */
 @ApplicationScoped
 public class Trash implements DueHandler {
@@ -76,16 +77,17 @@ public class Trash implements DueHandler {
     JsonNode close(String account, JsonNode saved) {
         JsonNode config = saved.path("config");
         String name = config.path("name").asText();
-        JsonNode info = config.path("sealed").asBoolean()
-                ? jetStream.stream(account, name)
-                : jetStream.call(account, "STREAM.UPDATE." + name, closed(config));
+        JsonNode info = jetStream.call(account, "STREAM.UPDATE." + name, closed(config));
         String until = clock.instant().plus(PAUSE).toString();
         saved.path("consumers").fieldNames().forEachRemaining(consumer -> pause(account, name, consumer, until));
         return info;
     }
 
     static ObjectNode closed(JsonNode config) {
-        ObjectNode out = config.deepCopy();
+        ObjectNode out = MetadataFlag.DELETION_PROTECTION.set(config, true);
+        if (config.path("sealed").asBoolean()) {
+            return out;
+        }
         if (!config.hasNonNull("mirror")) {
             out.putArray("subjects")
                     .add("$PENSTOCK.deleted." + config.path("name").asText());
@@ -117,9 +119,7 @@ public class Trash implements DueHandler {
     /** Opens the stream again; the broker refuses when another one keeps its subjects by now. */
     JsonNode open(StreamRecord record) {
         JsonNode saved = saved(record);
-        JsonNode info = saved.at("/config/sealed").asBoolean()
-                ? jetStream.stream(record.account(), record.name())
-                : jetStream.call(record.account(), "STREAM.UPDATE." + record.name(), saved.path("config"));
+        JsonNode info = jetStream.call(record.account(), "STREAM.UPDATE." + record.name(), saved.path("config"));
         for (JsonNode consumer : jetStream.consumers(record.account(), record.name())) {
             String name = consumer.path("name").asText();
             pause(

@@ -13,15 +13,26 @@ public class QuickProfile implements QuarkusTestProfile {
     @Override
     public Map<String, String> getConfigOverrides() {
         return Map.of(
-                "quarkus.http.test-port", "0",
-                "quarkus.oidc.tenant-enabled", "false",
-                "quarkus.log.level", "WARN",
-                "quarkus.log.category.\"io.penstock\".level", "INFO",
-                "penstock.session.secret", SECRET,
-                "penstock.statement.secret", SECRET,
-                "penstock.public-url", "http://penstock.test",
-                "penstock.rate-limit.factor", "1000",
-                "penstock.person-purge.every", "1s");
+                "quarkus.http.test-port",
+                "0",
+                "quarkus.oidc.tenant-enabled",
+                "false",
+                "quarkus.log.level",
+                "WARN",
+                "quarkus.log.category.\"io.penstock\".level",
+                "INFO",
+                "penstock.session.secret",
+                SECRET,
+                "penstock.statement.secret",
+                SECRET,
+                "penstock.public-url",
+                "http://penstock.test",
+                "penstock.rate-limit.factor",
+                "1000",
+                "penstock.streams.signup-min-replicas",
+                "1",
+                "penstock.person-purge.every",
+                "1s");
     }
 
     @Override

@@ -1,6 +1,13 @@
 package io.penstock.controlplane.testing;
 
 import io.penstock.controlplane.accountservice.AccountService;
+import io.penstock.controlplane.accountservice.AccountService.AccountSpec;
+import io.penstock.controlplane.accountservice.AccountService.AccountStatus;
+import io.penstock.controlplane.accountservice.AccountService.GroupStatus;
+import io.penstock.controlplane.accountservice.AccountService.Issued;
+import io.penstock.controlplane.accountservice.AccountService.LedgerEntry;
+import io.penstock.controlplane.accountservice.AccountService.ManagementCredential;
+import io.penstock.controlplane.accountservice.AccountService.Reason;
 import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.ProblemException;
 import io.quarkus.arc.Unremovable;
@@ -31,6 +38,7 @@ public class TestingAccountService implements AccountService {
     private final Map<String, List<LedgerEntry>> ledger = new ConcurrentHashMap<>();
     private final Map<String, ConcurrentSkipListMap<String, Revocation>> revocations = new ConcurrentHashMap<>();
     private final List<String> revoked = new CopyOnWriteArrayList<>();
+    private final List<ClientChange> changes = new CopyOnWriteArrayList<>();
     private volatile boolean down;
 
     /** From now on nothing answers, or everything does again. */
@@ -45,6 +53,23 @@ public class TestingAccountService implements AccountService {
     /** What the account should be, as it was asked for last. */
     public AccountSpec account(String accountId) {
         return accounts.get(accountId);
+    }
+
+    /** A node has reported the change. */
+    public void changed(ClientChange change) {
+        changes.add(change);
+    }
+
+    @Override
+    public List<ClientChange> clientChanges(Reason why) {
+        reachable();
+        return List.copyOf(changes);
+    }
+
+    @Override
+    public void acknowledgeClientChanges(Reason why, List<String> ids) {
+        reachable();
+        changes.removeIf(change -> ids.contains(change.id()));
     }
 
     public GroupSpec group(String groupId) {

@@ -16,10 +16,12 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
@@ -95,6 +97,9 @@ public class TestingBroker implements Broker {
 
     @Override
     public synchronized Reply request(String account, String subject, byte[] payload) {
+        if (unreachable.contains(account)) {
+            throw ProblemException.of(ErrorCode.UNAVAILABLE, "The broker cannot be reached.");
+        }
         String[] parts = subject.substring("$JS.API.".length()).split("\\.");
         ObjectNode body = parse(payload);
         ObjectNode answer = json.createObjectNode();
@@ -148,10 +153,16 @@ public class TestingBroker implements Broker {
             case "STREAM.NAMES" -> {
                 ArrayNode names = answer.putArray("streams");
                 streams(account).values().stream()
-                        .filter(one -> keeps(one, body.path("subject").asText()))
+                        .filter(one -> !body.hasNonNull("subject")
+                                || keeps(one, body.path("subject").asText()))
                         .forEach(one -> names.add(one.config.path("name")));
                 answer.put("total", names.size());
             }
+            case "STREAM.CHECK_CREATE", "STREAM.CHECK_UPDATE" -> {
+                refuseUnfit(account, body);
+                answer.set("config", "CHECK_CREATE".equals(parts[1]) ? configured(body) : body);
+            }
+            case "STREAM.CHECK_CONSUMER" -> answer.set("config", body.path("config"));
             case "STREAM.CREATE" -> answer.setAll(create(account, body));
             case "STREAM.UPDATE" -> {
                 Stream stream = stream(account, parts[2]);
@@ -204,6 +215,8 @@ public class TestingBroker implements Broker {
         }
     }
 
+    private final Set<String> unreachable = new HashSet<>();
+    private int nodes = 1;
     private int lateAnswers;
 
     /** So many of the next creates are done, but their answers do not come in time. */
@@ -219,18 +232,40 @@ public class TestingBroker implements Broker {
             }
             return info(there);
         }
-        for (JsonNode subject : body.path("subjects")) {
-            if (streams(account).values().stream().anyMatch(one -> keeps(one, subject.asText()))) {
-                throw new Refusal(400, 10065, "subjects overlap with an existing stream");
-            }
-        }
-        if (body.path("num_replicas").asInt() > 1) {
-            throw new Refusal(500, 10074, "replicas > 1 not supported in non-clustered mode");
-        }
+        refuseUnfit(account, body);
+
         Stream stream = new Stream();
         stream.config = configured(body);
         streams(account).put(body.path("name").asText(), stream);
         return info(stream);
+    }
+
+    private void refuseUnfit(String account, ObjectNode body) {
+        for (JsonNode subject : body.path("subjects")) {
+            if (streams(account).values().stream()
+                    .filter(one -> !one.config.path("name").equals(body.path("name")))
+                    .anyMatch(one -> keeps(one, subject.asText()))) {
+                throw new Refusal(400, 10065, "subjects overlap with an existing stream");
+            }
+        }
+        if (body.path("num_replicas").asInt() > nodes) {
+            throw new Refusal(500, 10074, "replicas > 1 not supported in non-clustered mode");
+        }
+    }
+
+    /** No request of the account is answered from now on. */
+    public synchronized void unreachable(String account) {
+        unreachable.add(account);
+    }
+
+    /** How many replicas a stream may have from now on. */
+    public synchronized void nodes(int count) {
+        nodes = count;
+    }
+
+    /** The configuration as the broker has it. */
+    public synchronized ObjectNode config(String account, String stream) {
+        return stream(account, stream).config;
     }
 
     private static ObjectNode configured(ObjectNode body) {
