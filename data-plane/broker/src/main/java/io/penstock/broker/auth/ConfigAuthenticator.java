@@ -11,9 +11,11 @@ import io.penstock.broker.Identity;
 import io.penstock.broker.UserLimits;
 import io.penstock.broker.permission.Permissions;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /** Authenticates against users, nkeys and tokens of the configuration. Immutable; safe from any thread. */
 final class ConfigAuthenticator implements Authenticator {
@@ -153,16 +155,18 @@ final class ConfigAuthenticator implements Authenticator {
     }
 
     private boolean mapsCertificate(ConnectionInfo connection) {
-        return authorization.mapTlsCertificates()
-                && (connection.type() == ConnectionType.STANDARD || connection.type() == ConnectionType.LEAFNODE);
+        return authorization.mapsCertificates(connection.type());
     }
 
     private AuthResult byCertificate(ConnectionInfo connection) throws RefusedException {
         if (connection.peerCertificates().isEmpty()) {
             throw new RefusedException("verify_and_map is on and the client showed no certificate");
         }
-        String user = CertificateNames.match(
-                connection.peerCertificates().getFirst(), users.names().keySet());
+        // A user that may not use this listener must not hide another one that the certificate also names.
+        Set<String> eligible = users.names().keySet().stream()
+                .filter(name -> ConnectionTypes.allow(users.named(name).config().connectionTypes(), connection.type()))
+                .collect(Collectors.toSet());
+        String user = CertificateNames.match(connection.peerCertificates().getFirst(), eligible);
         if (user == null) {
             throw new RefusedException("no user has a name of the certificate of "
                     + connection.peerCertificates().getFirst().getSubjectX500Principal());
@@ -200,7 +204,9 @@ final class ConfigAuthenticator implements Authenticator {
     /** A user without a password signs in by name, unless certificates are mapped: then only its certificate counts. */
     private boolean isPassword(String configured, ConnectRequest request) {
         return configured == null
-                ? isAbsent(request.password()) && !authorization.mapTlsCertificates()
+                ? isAbsent(request.password())
+                        && !authorization.mapTlsCertificates()
+                        && !authorization.mapWebSocketCertificates()
                 : Secrets.matches(configured, request.password());
     }
 

@@ -200,6 +200,26 @@ public final class AccountDirectory {
         return true;
     }
 
+    /** Puts into force the JWTs that were changed in the resolver behind our back, as by hand. On the executor. */
+    public void refresh() {
+        for (LoadedAccount known : all()) {
+            String key = known.claims().subject();
+            try {
+                Optional<String> jwt = resolver.fetch(key);
+                if (jwt.isPresent() && !jwt.get().equals(known.jwt())) {
+                    AccountClaims claims = check(jwt.get());
+                    if (!claims.subject().equals(key)) {
+                        throw new ClaimsException("the resolver gave the JWT of " + claims.subject());
+                    }
+                    apply(claims, jwt.get());
+                }
+            } catch (ClaimsException | IOException e) {
+                LOG.warn("account {} keeps the JWT that is in force: {}", key, e.getMessage());
+            }
+        }
+        loadMissingExporters();
+    }
+
     /** Deletes what another node has deleted, unless something newer is held here. On the executor. */
     public boolean mergeDeletion(String account, long issuedAt) throws IOException {
         Optional<String> held = resolver.fetch(account);

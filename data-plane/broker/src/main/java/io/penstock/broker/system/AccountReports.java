@@ -97,6 +97,8 @@ public final class AccountReports {
         putMappings(detail, account.mappings());
         putExports(detail, sharing.exports(name));
         putImports(detail, imports);
+        BuiltInShares.describe(
+                detail, account, systemName(broker.accounts()), broker.options().jetStream());
         if (loaded == null) {
             detail.put("name_tag", account.publicName());
         } else {
