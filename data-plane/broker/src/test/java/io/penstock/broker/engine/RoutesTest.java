@@ -114,6 +114,11 @@ class RoutesTest {
         }
     }
 
+    /** On a busy machine a test outlasts the two seconds before the server's first PING. */
+    private static String withoutPing(String received) {
+        return received.replace("PING\r\n", "");
+    }
+
     @Test
     void aRequestIsAnsweredFromAnotherNodeAndOneWithoutResponderFailsAtOnce() throws Exception {
         try (RawClient service = nodes.get(1).connect("a");
@@ -124,9 +129,9 @@ class RoutesTest {
             for (int i = 0; i < 200; i++) {
                 client.send(
                         "SUB _INBOX." + i + " " + i + "\r\nUNSUB " + i + " 1\r\nPUB svc _INBOX." + i + " 1\r\n?\r\n");
-                assertThat(service.until("?\r\n")).isEqualTo("MSG svc 1 _INBOX." + i + " 1\r\n");
+                assertThat(withoutPing(service.until("?\r\n"))).isEqualTo("MSG svc 1 _INBOX." + i + " 1\r\n");
                 service.send("PUB _INBOX." + i + " 2\r\nok\r\n");
-                assertThat(client.until("ok\r\n")).isEqualTo("MSG _INBOX." + i + " " + i + " 2\r\n");
+                assertThat(withoutPing(client.until("ok\r\n"))).isEqualTo("MSG _INBOX." + i + " " + i + " 2\r\n");
             }
             client.send("SUB _INBOX.none 200\r\nPUB nobody.there _INBOX.none 0\r\n\r\n");
             assertThat(client.until("\r\n\r\n\r\n")).contains("NATS/1.0 503");

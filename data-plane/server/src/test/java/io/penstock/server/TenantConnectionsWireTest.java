@@ -1,0 +1,142 @@
+package io.penstock.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.penstock.broker.Management;
+import io.penstock.claims.AccountClaims;
+import io.penstock.claims.Claims;
+import io.penstock.claims.CredentialsFile;
+import io.penstock.claims.JwtEncoder;
+import io.penstock.claims.KeyType;
+import io.penstock.claims.NKeyPair;
+import io.penstock.claims.OperatorClaims;
+import io.penstock.claims.Permissions;
+import io.penstock.claims.Registered;
+import io.penstock.claims.SigningKey;
+import io.penstock.claims.UserClaims;
+import io.penstock.claims.UserLimits;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a tenant learns of connections by asking its own account. */
+@Tag("wire")
+class TenantConnectionsWireTest {
+    private static final UserLimits BEARER =
+            new UserLimits(Permissions.NONE, List.of(), List.of(), "", -1, -1, -1, true, false, List.of());
+
+    @TempDir
+    Path directory;
+
+    private final NKeyPair operator = pair(KeyType.OPERATOR);
+    private final NKeyPair system = pair(KeyType.ACCOUNT);
+    private final NKeyPair account = pair(KeyType.ACCOUNT);
+    private final NKeyPair neighbour = pair(KeyType.ACCOUNT);
+    private final NKeyPair managementKey = pair(KeyType.ACCOUNT);
+
+    @Test
+    void aTenantListsItsOwnConnectionsWithoutTheControlPlanesAndWithoutBearerTokens() throws Exception {
+        NKeyPair worker = pair(KeyType.USER);
+        NKeyPair control = pair(KeyType.USER);
+        NKeyPair stranger = pair(KeyType.USER);
+        String workerJwt = user(worker, account, account, BEARER);
+        try (TestingNode node =
+                        TestingNode.start(directory, "-c", configuration().toString());
+                TestingNode.Client own = connect(node, workerJwt);
+                TestingNode.Client management =
+                        connect(node, user(control, account, managementKey, UserLimits.SCOPED));
+                TestingNode.Client other = connect(node, user(stranger, neighbour, neighbour, BEARER))) {
+            management.ping();
+            other.ping();
+            String prying = "{\"auth\":true,\"state\":2,\"without_management\":false,\"acc\":\"%s\"}"
+                    .formatted(neighbour.publicKey());
+
+            for (String subject : List.of("$SYS.REQ.SERVER.PING.CONNZ", "$SYS.REQ.ACCOUNT.PING.CONNZ")) {
+                JsonNode page = new ObjectMapper().readTree(own.request(subject, prying));
+                assertThat(page.findValuesAsText("authorized_user")).containsExactly(worker.publicKey());
+                assertThat(page.toString()).doesNotContain(workerJwt);
+            }
+            assertThat(report(node)).as("the worker and the CLI itself").contains("2 Connections out of 2");
+        }
+    }
+
+    private String report(TestingNode node) throws Exception {
+        NKeyPair user = pair(KeyType.USER);
+        Path creds = Files.write(
+                directory.resolve("a.creds"),
+                CredentialsFile.write(user(user, account, account, UserLimits.UNLIMITED), user.seed()));
+        assertThat(TestingNodes.cli()).as("the nats command").isNotNull();
+        Process cli = new ProcessBuilder(
+                        TestingNodes.cli().toString(),
+                        "--no-context",
+                        "--server=nats://127.0.0.1:" + node.port("nats"),
+                        "--creds=" + creds,
+                        "--timeout=60s",
+                        "account",
+                        "report",
+                        "connections")
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(cli.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(cli.waitFor()).as(output).isZero();
+        return output;
+    }
+
+    private Path configuration() throws Exception {
+        OperatorClaims trusted = new OperatorClaims(
+                Registered.about(operator.publicKey(), "o"),
+                2,
+                List.of(),
+                List.of(),
+                "",
+                List.of(),
+                "",
+                "",
+                false,
+                Map.of());
+        SigningKey management =
+                new SigningKey(managementKey.publicKey(), new SigningKey.Scope(Management.ROLE, BEARER, ""));
+        StringBuilder preload = new StringBuilder();
+        for (NKeyPair one : List.of(system, account, neighbour)) {
+            AccountClaims claims = AccountClaims.builder(one.publicKey(), "a")
+                    .signingKeys(List.of(management))
+                    .build();
+            preload.append(one.publicKey() + ": " + sign(claims, operator) + "\n");
+        }
+        return Files.writeString(
+                directory.resolve("server.conf"), """
+                listen: "127.0.0.1:-1"
+                authorization { timeout: 60 }
+                operator: %s
+                system_account: %s
+                resolver: MEMORY
+                resolver_preload {
+                %s}
+                """.formatted(sign(trusted, operator), system.publicKey(), preload));
+    }
+
+    private static TestingNode.Client connect(TestingNode node, String bearerJwt) throws Exception {
+        return node.connect(",\"jwt\":\"" + bearerJwt + "\"");
+    }
+
+    private static String user(NKeyPair user, NKeyPair of, NKeyPair signer, UserLimits limits) {
+        return sign(UserClaims.of(user.publicKey(), "u", of.publicKey(), limits, List.of()), signer);
+    }
+
+    private static String sign(Claims claims, NKeyPair by) {
+        return JwtEncoder.encode(claims, by, Instant.now().getEpochSecond());
+    }
+
+    private static NKeyPair pair(KeyType type) {
+        return NKeyPair.generate(type, new SecureRandom());
+    }
+}
