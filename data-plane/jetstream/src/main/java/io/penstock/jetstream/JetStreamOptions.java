@@ -4,6 +4,7 @@ import io.penstock.storage.disk.Disk;
 import io.penstock.storage.disk.FileDisk;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * How JetStream runs on a node. Sizes in bytes, -1 for no limit; durations in nanoseconds; counts and windows of 0 mean
@@ -14,13 +15,7 @@ import java.util.Objects;
  * @param domain prefix of the API's subjects; empty for none
  * @param syncAlways whether an acknowledgement waits until the disk has the message; default true
  * @param syncIntervalNanos longest time the disk may lag behind otherwise; default two minutes
- * @param maxMemory bytes all memory streams may use
- * @param maxStorage bytes all file streams may use
  * @param strict whether a field nobody knows makes a request invalid; default true
- * @param duplicateWindow longest duplicate window a stream may ask for
- * @param maxAckPending most unacknowledged messages a consumer may have
- * @param maxRequestBatch largest batch of a pull request
- * @param defaultMaxConsumers most consumers of a stream that names no limit itself
  * @param requestQueueLimit API requests that may wait; default 10,000
  * @param infoQueueLimit API requests for information that may wait; default 10,000
  * @param ingestMessages messages that may wait to be stored in one stream; default 100,000
@@ -28,7 +23,7 @@ import java.util.Objects;
  * @param clusterName name of the cluster; empty on a node alone
  * @param systemAccount name of the system account, shown with what is replicated; empty when there is none
  * @param maxPending most bytes of a direct get that names no limit; default 64 MiB
- * @param batches bounds of atomic batches that are not committed yet
+ * @param limits the limits in force; a reload replaces them while JetStream runs
  * @param disk what everything below the store directory is read and written with; default the plain file system
  */
 public record JetStreamOptions(
@@ -37,13 +32,7 @@ public record JetStreamOptions(
         String domain,
         boolean syncAlways,
         long syncIntervalNanos,
-        long maxMemory,
-        long maxStorage,
         boolean strict,
-        long duplicateWindow,
-        int maxAckPending,
-        int maxRequestBatch,
-        int defaultMaxConsumers,
         int requestQueueLimit,
         int infoQueueLimit,
         int ingestMessages,
@@ -51,7 +40,7 @@ public record JetStreamOptions(
         String clusterName,
         String systemAccount,
         long maxPending,
-        BatchLimits batches,
+        AtomicReference<ServerLimits> limits,
         Disk disk) {
     /** Refuses values that make no sense. */
     public JetStreamOptions {
@@ -60,7 +49,7 @@ public record JetStreamOptions(
         Objects.requireNonNull(domain, "domain");
         Objects.requireNonNull(clusterName, "clusterName");
         Objects.requireNonNull(systemAccount, "systemAccount");
-        Objects.requireNonNull(batches, "batches");
+        Objects.requireNonNull(limits.get().batches(), "batches");
         Objects.requireNonNull(disk, "disk");
         positive(requestQueueLimit, "request_queue_limit");
         positive(infoQueueLimit, "info_queue_limit");
@@ -73,6 +62,34 @@ public record JetStreamOptions(
         if (value <= 0) {
             throw new IllegalArgumentException("jetstream " + name + " must be above 0, not " + value);
         }
+    }
+
+    public long maxMemory() {
+        return limits.get().maxMemory();
+    }
+
+    public long maxStorage() {
+        return limits.get().maxStorage();
+    }
+
+    public long duplicateWindow() {
+        return limits.get().duplicateWindow();
+    }
+
+    public int maxAckPending() {
+        return limits.get().maxAckPending();
+    }
+
+    public int maxRequestBatch() {
+        return limits.get().maxRequestBatch();
+    }
+
+    public int defaultMaxConsumers() {
+        return limits.get().defaultMaxConsumers();
+    }
+
+    public BatchLimits batches() {
+        return limits.get().batches();
     }
 
     /** A builder with the defaults. */
@@ -91,13 +108,13 @@ public record JetStreamOptions(
         b.domain = domain;
         b.syncAlways = syncAlways;
         b.syncIntervalNanos = syncIntervalNanos;
-        b.maxMemory = maxMemory;
-        b.maxStorage = maxStorage;
+        b.maxMemory = maxMemory();
+        b.maxStorage = maxStorage();
         b.strict = strict;
-        b.duplicateWindow = duplicateWindow;
-        b.maxAckPending = maxAckPending;
-        b.maxRequestBatch = maxRequestBatch;
-        b.defaultMaxConsumers = defaultMaxConsumers;
+        b.duplicateWindow = duplicateWindow();
+        b.maxAckPending = maxAckPending();
+        b.maxRequestBatch = maxRequestBatch();
+        b.defaultMaxConsumers = defaultMaxConsumers();
         b.requestQueueLimit = requestQueueLimit;
         b.infoQueueLimit = infoQueueLimit;
         b.ingestMessages = ingestMessages;
@@ -105,7 +122,7 @@ public record JetStreamOptions(
         b.clusterName = clusterName;
         b.systemAccount = systemAccount;
         b.maxPending = maxPending;
-        b.batches = batches;
+        b.batches = batches();
         b.disk = disk;
         return b;
     }
@@ -248,13 +265,7 @@ public record JetStreamOptions(
                     domain,
                     syncAlways,
                     syncIntervalNanos,
-                    maxMemory,
-                    maxStorage,
                     strict,
-                    duplicateWindow,
-                    maxAckPending,
-                    maxRequestBatch,
-                    defaultMaxConsumers,
                     requestQueueLimit,
                     infoQueueLimit,
                     ingestMessages,
@@ -262,7 +273,14 @@ public record JetStreamOptions(
                     clusterName,
                     systemAccount,
                     maxPending,
-                    batches,
+                    new AtomicReference<>(new ServerLimits(
+                            maxMemory,
+                            maxStorage,
+                            duplicateWindow,
+                            maxAckPending,
+                            maxRequestBatch,
+                            defaultMaxConsumers,
+                            batches)),
                     disk);
         }
     }
