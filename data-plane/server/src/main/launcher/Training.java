@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
+import java.util.stream.Stream;
 
 /**
  * Trains an AOT cache: {@code Training alone|cluster SERVER CACHE WORK_FOLDER}. Runs the server with a short session of
@@ -14,7 +15,11 @@ import java.time.Duration;
  * costs each start a little, so a node alone has a narrow cache, without monitoring, and a node of a cluster another.
  */
 public final class Training {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration PATIENCE = Duration.ofMinutes(3);
+
+    /** Less processor time than this within {@link #PATIENCE} means that a process hangs. */
+    private static final Duration PROGRESS = Duration.ofSeconds(2);
+
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     /** Profiles of so short a session keep the compilers busy at the start, and mislead them about a node under load. */
@@ -32,9 +37,20 @@ public final class Training {
         this.work = work;
     }
 
-    public static void main(String[] arguments) throws IOException, InterruptedException {
+    public static void main(String[] arguments) throws InterruptedException {
         Runtime.getRuntime().addShutdownHook(new Thread(
                 () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
+        try {
+            train(arguments);
+        } catch (IOException e) {
+            e.printStackTrace();
+            // The last line of the log is shown to the user.
+            System.err.println(e);
+            System.exit(1);
+        }
+    }
+
+    private static void train(String[] arguments) throws IOException, InterruptedException {
         Training training = new Training(Path.of(arguments[1]), Path.of(arguments[3]));
         Path written = training.work.resolve("new.aot");
         String recording = "-XX:AOTCacheOutput=" + written;
@@ -43,8 +59,12 @@ public final class Training {
             case "cluster" -> training.cluster(recording + WITHOUT_PROFILES);
             default -> throw new IllegalArgumentException("alone or cluster, not " + arguments[0]);
         }
+        if (!Files.exists(written)) {
+            throw new IOException("the JVM ended without writing a cache");
+        }
         // In two steps: a server that starts meanwhile must not find half a cache.
-        Path fresh = Files.move(written, Path.of(arguments[2] + ".new"), StandardCopyOption.REPLACE_EXISTING);
+        Path staged = Path.of(arguments[2] + "." + ProcessHandle.current().pid() + ".new");
+        Path fresh = Files.move(written, staged, StandardCopyOption.REPLACE_EXISTING);
         Files.move(fresh, Path.of(arguments[2]), StandardCopyOption.ATOMIC_MOVE);
     }
 
@@ -53,7 +73,8 @@ public final class Training {
         Process trainee = start("alone", port, "", recording);
         untilItWorks(trainee, () -> TrainingClient.core(port));
         untilItWorks(trainee, () -> TrainingClient.jetStream(port, 1));
-        stop(trainee);
+        trainee.destroy();
+        awaitEnd(trainee);
     }
 
     /** One of two nodes, which both follows and leads a stream. */
@@ -65,11 +86,12 @@ public final class Training {
         String cluster = """
                 cluster {
                     name: training
+                    authorization { timeout: 60 }
                     listen: "127.0.0.1:%d"
                     routes: ["nats-route://127.0.0.1:%d", "nats-route://127.0.0.1:%d"]
                 }
                 """;
-        start("other", -1, cluster.formatted(otherRoute, route, otherRoute), "-XX:TieredStopAtLevel=1");
+        Process other = start("other", -1, cluster.formatted(otherRoute, route, otherRoute), "-XX:TieredStopAtLevel=1");
         String watched = cluster.formatted(route, route, otherRoute) + "http: \"127.0.0.1:" + monitor + "\"\n";
         Process trainee = start("member", port, watched, recording);
         untilItWorks(trainee, () -> get(monitor, "/healthz"));
@@ -78,7 +100,12 @@ public final class Training {
         untilItWorks(trainee, () -> TrainingClient.jetStream(port, 2));
         untilItWorks(trainee, () -> TrainingClient.stepDown(port));
         untilItWorks(trainee, () -> TrainingClient.jetStream(port, 2));
-        stop(trainee);
+        trainee.destroy();
+        // The other node would go on calling elections, and take processor time from the writing of the cache.
+        if (!trainee.waitFor(Duration.ofSeconds(10))) {
+            other.destroyForcibly();
+        }
+        awaitEnd(trainee);
     }
 
     private Process start(String name, int port, String more, String jvmOptions) throws IOException {
@@ -92,18 +119,29 @@ public final class Training {
                     $SYS { users: [ {user: s, password: s} ] }
                 }
                 no_auth_user: a
+                authorization { timeout: 60 }
                 %s""".formatted(port, name, work, work.resolve(name), more));
         ProcessBuilder builder = new ProcessBuilder(server.toString(), "-c", configuration.toString()).inheritIO();
         builder.environment().put("PENSTOCK_JAVA_OPTS", jvmOptions);
         return builder.start();
     }
 
-    /** The JVM writes the cache on its way out. */
-    private static void stop(Process trainee) throws IOException, InterruptedException {
-        trainee.destroy();
-        if (!trainee.waitFor(PATIENCE)) {
-            throw new IOException("the server does not end");
+    /** The JVM writes the cache on its way out, in a child process. On a busy machine that takes many minutes. */
+    private static void awaitEnd(Process trainee) throws IOException, InterruptedException {
+        Duration before = processorTime(trainee);
+        while (!trainee.waitFor(PATIENCE)) {
+            Duration now = processorTime(trainee);
+            if (now.minus(before).abs().compareTo(PROGRESS) < 0) {
+                throw new IOException("the server neither ends nor works on the cache");
+            }
+            before = now;
         }
+    }
+
+    private static Duration processorTime(Process process) {
+        return Stream.concat(Stream.of(process.toHandle()), process.descendants())
+                .map(one -> one.info().totalCpuDuration().orElse(Duration.ZERO))
+                .reduce(Duration.ZERO, Duration::plus);
     }
 
     /** A server that starts, or a group that elects, is not ready at once. */

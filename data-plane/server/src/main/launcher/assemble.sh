@@ -27,21 +27,14 @@ sed -e "s|@NAME@|$name|g" -e "s|@JVM_FLAGS@|$jvm_flags|" "$here/launcher.sh" >"$
 chmod +x "$dist/nats-server.new"
 mv "$dist/nats-server.new" "$dist/nats-server"
 
-train() {
-    [ ! -e "$lib/$name.$1.aot" ] || return 0
-    work=$(mktemp -d)
-    JAVA_HOME=$java_home timeout 300 "$java_home/bin/java" -XX:TieredStopAtLevel=1 "$here/Training.java" \
-        "$1" "$dist/nats-server" "$lib/$name.$1.aot" "$work" >"$work/log" 2>&1 || {
-        cat "$work/log" >&2
-        echo "training of the AOT cache '$1' failed; the server starts without it" >&2
-    }
-    rm -rf "$work"
-}
-if [ "${PENSTOCK_AOT:-on}" = on ]; then
-    train alone &
-    train cluster
-    wait
-fi
+mkdir -p "$lib/training"
+cp "$here/Training.java" "$here/TrainingClient.java" "$lib/training"
+sed -e "s|@NAME@|$name|g" "$here/train-caches.sh" >"$dist/train-caches.new"
+chmod +x "$dist/train-caches.new"
+mv "$dist/train-caches.new" "$dist/train-caches"
+
+# A missing cache does not fail the build: the script says so, and ./penstock runs it again.
+JAVA_HOME=$java_home "$dist/train-caches" || true
 # A server that runs keeps the files it has open; new ones start from the new.
 for old in "$lib"/*.jar "$lib"/*.aot; do
     case $old in

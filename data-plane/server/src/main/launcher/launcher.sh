@@ -45,6 +45,11 @@ find_java() {
     exit 1
 }
 find_java
+# For train-caches, which must use the same JDK.
+if [ -n "$PENSTOCK_PRINT_JAVA_HOME" ]; then
+    echo "$java_home"
+    exit
+fi
 
 # Whether the arguments look like those of a node of a cluster. One that was taken for a node alone says so in its log.
 clustered() {
