@@ -50,6 +50,12 @@
       <groupId>at.favre.lib</groupId>
       <artifactId>bcrypt</artifactId>
     </dependency>
+    <!-- PEM and ASN.1 only. The LTS line, because jnats brings it into the tests and two lines cannot share a class path. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcprov-lts8on</artifactId>
+      <version>2.73.10</version>
+    </dependency>
     <dependency>
       <groupId>io.penstock</groupId>
       <artifactId>penstock-testkit</artifactId>

@@ -73,6 +73,9 @@ public final class MergeJars {
         if (signature || name.equals("META-INF/MANIFEST.MF") || file.equals("module-info.class")) {
             return;
         }
+        if (jar.startsWith("bcprov") && !isPemOrAsn1(name) && !file.startsWith("LICENSE")) {
+            return;
+        }
         if (name.startsWith(NATIVE)) {
             // Never in place: a server that runs has the library mapped, and would crash.
             Path fresh = Files.write(natives.resolve(file + ".new"), content);
@@ -86,6 +89,11 @@ public final class MergeJars {
         } else {
             add(name, content);
         }
+    }
+
+    /** The server uses no more of Bouncy Castle; its thousands of other classes would lengthen every start. */
+    private static boolean isPemOrAsn1(String name) {
+        return name.startsWith("org/bouncycastle/asn1/") || name.startsWith("org/bouncycastle/util/");
     }
 
     private void add(String name, byte[] content) throws IOException {

@@ -30,4 +30,7 @@ public interface AccountRegistry {
 
     /** Tells {@code listener} of all accounts with JetStream: those there are at once, then each change. */
     void addListener(AccountListener listener);
+
+    /** Tells {@code listener} of no further change. */
+    void removeListener(AccountListener listener);
 }

@@ -5,6 +5,7 @@ import io.penstock.broker.route.RouteSnapshot;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletionStage;
 
 /** A running message broker: listeners, accounts, connections. Safe for use from any thread. */
@@ -75,6 +76,9 @@ public interface Broker extends AutoCloseable {
     List<ConnectionSnapshot> closedConnections();
 
     BrokerStats stats();
+
+    /** The number of tasks that wait for each event loop, by the loop's name. */
+    Map<String, Long> queueLengths();
 
     /** Figures of one account's interest graph, or of all for null. */
     InterestStats interestStats(String account);

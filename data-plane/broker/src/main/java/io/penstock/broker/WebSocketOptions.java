@@ -18,6 +18,7 @@ import java.util.Map;
  * @param noAuthUser user of connections without credentials, or null
  * @param pingInterval null for that of the server
  * @param authTimeout null for that of the server
+ * @param trustedProxies whose forwarding header names the client's address
  */
 public record WebSocketOptions(
         String host,
@@ -35,7 +36,8 @@ public record WebSocketOptions(
         Map<String, String> headers,
         String noAuthUser,
         Duration pingInterval,
-        Duration authTimeout) {
+        Duration authTimeout,
+        TrustedProxies trustedProxies) {
 
     public static final Duration DEFAULT_HANDSHAKE_TIMEOUT = Duration.ofSeconds(2);
 
@@ -57,7 +59,8 @@ public record WebSocketOptions(
                 Map.of(),
                 null,
                 null,
-                null);
+                null,
+                TrustedProxies.NONE);
     }
 
     public WebSocketOptions withCompression() {
@@ -77,6 +80,7 @@ public record WebSocketOptions(
                 headers,
                 noAuthUser,
                 pingInterval,
-                authTimeout);
+                authTimeout,
+                trustedProxies);
     }
 }

@@ -18,6 +18,7 @@ import io.penstock.jetstream.cluster.ClusterReports;
 import io.penstock.jetstream.cluster.ClusterSettings;
 import io.penstock.jetstream.runtime.ClusterMember;
 import io.penstock.jetstream.runtime.Host;
+import io.penstock.server.config.JetStreamSettings;
 import io.penstock.server.config.ServerOptions;
 import io.penstock.server.log.ServerLog;
 import io.penstock.storage.disk.Disk;
@@ -50,6 +51,7 @@ final class ClusterPart implements ClusterJoin {
     private final ExecutorService writer = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().name("metadata-writer").daemon().factory());
     private volatile ClusterNode node;
+    private volatile int maxHaAssets;
 
     private ClusterPart(
             Broker broker,
@@ -66,6 +68,7 @@ final class ClusterPart implements ClusterJoin {
         this.directory = directory;
         this.accounts = accounts;
         this.links = links;
+        this.maxHaAssets = options.jetStream().limits().maxHaAssets();
     }
 
     /**
@@ -159,7 +162,7 @@ final class ClusterPart implements ClusterJoin {
                 options.tags(),
                 unique == null ? "" : unique,
                 options.jetStream().limits().maxHaAssets(),
-                broker.cluster()::expectedNodes,
+                broker.cluster()::expectedJetStreamNodes,
                 accounts,
                 ClusterSettings.BALANCE_NANOS);
         node = new ClusterNode(host, groups, raft, links, settings, disk, directory.resolve("cluster"), writer);
@@ -203,6 +206,10 @@ final class ClusterPart implements ClusterJoin {
             }
         });
         node.serveSystem(broker.accounts().system().internalClient(ConnectionKind.JETSTREAM));
+    }
+
+    void reload(JetStreamSettings next) {
+        maxHaAssets = next.limits().maxHaAssets();
     }
 
     /** Asks for a report; {@code otherwise} when there is no answer. */

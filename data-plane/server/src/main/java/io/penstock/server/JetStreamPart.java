@@ -4,11 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.Broker;
+import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.ServerIdentity;
+import io.penstock.broker.internal.AccountListener;
 import io.penstock.jetstream.BatchLimits;
 import io.penstock.jetstream.JetStream;
 import io.penstock.jetstream.JetStreamOptions;
 import io.penstock.jetstream.JetStreamStats;
+import io.penstock.jetstream.ServerLimits;
 import io.penstock.jetstream.StorageFigures;
 import io.penstock.jetstream.cluster.ClusterReports;
 import io.penstock.protocol.jetstream.ClusterInfo;
@@ -22,6 +25,7 @@ import io.penstock.server.monitor.JetStreamSource;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.disk.Disk;
 import io.penstock.storage.disk.EncryptedDisk;
+import io.penstock.storage.disk.FailStopDisk;
 import io.penstock.storage.disk.StoreKeys;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,6 +33,7 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
@@ -37,12 +42,18 @@ import java.util.function.Consumer;
 /** JetStream of this node, and what monitoring shows of it. */
 final class JetStreamPart implements JetStreamSource {
     private final JetStream jetStream;
-    private final JetStreamSettings settings;
+
+    /** Written by the main thread. */
+    private volatile JetStreamSettings settings;
+
+    /** Ends what JetStream hears of accounts. */
+    private final Runnable detach;
 
     /** What makes this node a member of a cluster; null on a node alone. */
     private final ClusterPart cluster;
 
-    private JetStreamPart(JetStream jetStream, JetStreamSettings settings, ClusterPart cluster) {
+    private JetStreamPart(JetStream jetStream, JetStreamSettings settings, ClusterPart cluster, Runnable detach) {
+        this.detach = detach;
         this.jetStream = jetStream;
         this.settings = settings;
         this.cluster = cluster;
@@ -58,21 +69,29 @@ final class JetStreamPart implements JetStreamSource {
         ServerLog log = ServerLog.get();
         Instant begun = Instant.now();
         log.info("Starting JetStream");
+        String unusable = StoreLocation.problem(options.jetStream());
+        if (unusable != null) {
+            throw new Node.FatalException("Can't start JetStream: " + unusable);
+        }
         JetStreamOptions plain = options(identity, options);
         StoreKeys keys = options.jetStream().encryption().keys(new SecureRandom());
         describe(log, plain, keys);
         try {
             Files.createDirectories(plain.storeDirectory());
-            Disk disk = EncryptedDisk.of(plain.disk(), plain.storeDirectory(), keys);
+            Disk disk = EncryptedDisk.of(new FailStopDisk(plain.disk()), plain.storeDirectory(), keys);
             JetStreamOptions own = plain.toBuilder()
                     .disk(disk)
                     .systemAccount(broker.accounts().system().name())
                     .build();
             ClusterPart cluster =
                     ClusterPart.open(broker, options, identity.name(), disk, own.storeDirectory(), accounts);
-            JetStream started = JetStream.start(own, cluster, broker.accounts()::addListener);
+            List<AccountListener> listeners = new ArrayList<>();
+            JetStream started = startOrClose(own, cluster, listeners::add);
+            listeners.forEach(broker.accounts()::addListener);
             if (cluster != null) {
                 cluster.begin();
+            } else {
+                started.serveSystem(broker.accounts().system().internalClient(ConnectionKind.JETSTREAM));
             }
             log.info("Took " + Duration.between(begun, Instant.now()).toMillis() + "ms to start JetStream");
             long stored = started.sums().storage();
@@ -80,12 +99,43 @@ final class JetStreamPart implements JetStreamSource {
                 log.warn("Streams hold " + size(stored) + ", more than the limit of " + size(own.maxStorage())
                         + ": they are served, and take no more messages until there is room below it");
             }
-            return new JetStreamPart(started, options.jetStream(), cluster);
+            return new JetStreamPart(
+                    started, options.jetStream(), cluster, () -> listeners.forEach(broker.accounts()::removeListener));
         } catch (IOException e) {
-            throw new Node.FatalException("Can't start JetStream: the storage directory " + plain.storeDirectory()
-                    + " cannot be made: " + e.getMessage());
+            throw new Node.FatalException("Can't start JetStream: could not create storage directory - " + e);
         } catch (StorageException e) {
             throw new Node.FatalException("Can't start JetStream: " + e.getMessage());
+        }
+    }
+
+    private static JetStream startOrClose(
+            JetStreamOptions options, ClusterPart cluster, Consumer<AccountListener> accounts) {
+        try {
+            return JetStream.start(options, cluster, accounts);
+        } catch (StorageException e) {
+            // After a refused reload the process lives on, and must not keep the peer link open.
+            if (cluster != null) {
+                cluster.close();
+            }
+            throw e;
+        }
+    }
+
+    /** Puts other limits into force. Streams and consumers that exist keep their configuration. */
+    void reload(JetStreamSettings next) {
+        JetStreamOptions running = jetStream.options();
+        running.limits()
+                .set(new ServerLimits(
+                        next.maxMemory() >= 0 ? next.maxMemory() : running.maxMemory(),
+                        next.maxStorage() >= 0 ? next.maxStorage() : running.maxStorage(),
+                        next.limits().duplicateWindow().toNanos(),
+                        next.limits().maxAckPending(),
+                        next.limits().maxRequestBatch(),
+                        next.limits().defaultMaxConsumers(),
+                        batches(next.batches())));
+        settings = next;
+        if (cluster != null) {
+            cluster.reload(next);
         }
     }
 
@@ -124,10 +174,8 @@ final class JetStreamPart implements JetStreamSource {
 
     private static JetStreamOptions options(ServerIdentity identity, ServerOptions options) {
         JetStreamSettings settings = options.jetStream();
-        Path parent = settings.storeDirectory() == null
-                ? Path.of(System.getProperty("java.io.tmpdir"), "nats")
-                : settings.storeDirectory();
-        Path directory = parent.resolve("jetstream");
+        Path parent = StoreLocation.parent(settings);
+        Path directory = StoreLocation.directory(settings);
         return JetStreamOptions.builder(directory, identity.name())
                 .domain(settings.domain() == null ? "" : settings.domain())
                 .syncAlways(settings.syncAlways())
@@ -152,12 +200,13 @@ final class JetStreamPart implements JetStreamSource {
     private static BatchLimits batches(JetStreamSettings.Batches settings) {
         BatchLimits standard = BatchLimits.DEFAULT;
         return BatchLimits.of(
-                settings.maxMessages() > 0 ? settings.maxMessages() : standard.maxMessages(),
-                settings.inflightPerStream() > 0 ? settings.inflightPerStream() : standard.perStream(),
-                settings.inflightTotal() > 0 ? settings.inflightTotal() : standard.total(),
-                settings.timeout().isZero()
-                        ? standard.timeoutNanos()
-                        : settings.timeout().toNanos());
+                        settings.maxMessages() > 0 ? settings.maxMessages() : standard.maxMessages(),
+                        settings.inflightPerStream() > 0 ? settings.inflightPerStream() : standard.perStream(),
+                        settings.inflightTotal() > 0 ? settings.inflightTotal() : standard.total(),
+                        settings.timeout().isZero()
+                                ? standard.timeoutNanos()
+                                : settings.timeout().toNanos())
+                .withFast(settings.inflightPerStream(), settings.inflightTotal());
     }
 
     /** Memory streams live in the Java heap. */
@@ -172,6 +221,7 @@ final class JetStreamPart implements JetStreamSource {
 
     void stop() {
         handOver();
+        detach.run();
         jetStream.close();
         if (cluster != null) {
             cluster.close();

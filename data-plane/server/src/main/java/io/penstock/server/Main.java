@@ -70,15 +70,32 @@ public final class Main {
         return configuration;
     }
 
+    /** Reads the configuration and checks all that can be checked without taking ports and stores. */
+    private static Configuration checked(Flags flags) throws ConfigException {
+        Configuration configuration = Configuration.load(flags, System::getenv);
+        if (configuration.suspect()) {
+            throw new ConfigException(configuration.warnings());
+        }
+        configuration.warnings().forEach(ERR::println);
+        AccessCheck.run(configuration.options());
+        String store = configuration.options().jetStream() == null
+                ? null
+                : StoreLocation.problem(configuration.options().jetStream());
+        if (store != null) {
+            throw new ConfigException(null, store);
+        }
+        return configuration;
+    }
+
     private static void check(Flags flags) throws ConfigException, ExitException {
-        Configuration current = load(flags);
+        Configuration current = checked(flags);
         ERR.println(COMMAND + ": configuration file " + flags.configFile() + " is valid ("
                 + current.options().configDigest() + ")");
         String candidate = flags.reloadCandidate();
         if (candidate.isEmpty()) {
             return;
         }
-        Configuration next = load(flags.withConfigFile(candidate));
+        Configuration next = checked(flags.withConfigFile(candidate));
         try {
             Reload.between(current.options(), next.options());
         } catch (ConfigException e) {

@@ -1,6 +1,8 @@
 package io.penstock.server;
 
 import io.penstock.broker.TlsOptions;
+import io.penstock.broker.tls.Authorities;
+import io.penstock.broker.tls.TlsEndpoint;
 import io.penstock.server.config.ServerOptions;
 import io.penstock.server.log.ServerLog;
 import io.penstock.server.monitor.HttpMonitor;
@@ -10,8 +12,10 @@ import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
-import io.vertx.core.net.PemKeyCertOptions;
+import io.vertx.core.net.KeyCertOptions;
+import io.vertx.core.net.ServerSSLOptions;
 import java.net.InetSocketAddress;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +33,7 @@ final class MonitoringPart {
     private final HttpMonitor monitor;
     private InetSocketAddress address;
     private InetSocketAddress secureAddress;
+    private HttpServer secure;
 
     private MonitoringPart(Vertx vertx, HttpMonitor monitor) {
         this.vertx = vertx;
@@ -45,31 +50,41 @@ final class MonitoringPart {
         Vertx vertx = Vertx.vertx(threads);
         MonitoringPart part = new MonitoringPart(vertx, new HttpMonitor(vertx, source, pages, options.basePath()));
         if (options.port() != 0) {
-            part.address = part.listen("http", options.host(), options.port(), new HttpServerOptions());
+            HttpServer plain = part.listen("http", options.host(), options.port(), new HttpServerOptions());
+            part.address = new InetSocketAddress(options.host(), plain.actualPort());
         }
         if (options.httpsPort() != 0) {
-            TlsOptions tls = source.options().broker().tls();
-            if (tls == null) {
-                throw new Node.FatalException("Can't start monitoring: TLS is required for the https port");
-            }
-            part.secureAddress = part.listen("https", options.host(), options.httpsPort(), secure(tls));
+            HttpServerOptions secure = secure(source.options().broker().tls());
+            part.secure = part.listen("https", options.host(), options.httpsPort(), secure);
+            part.secureAddress = new InetSocketAddress(options.host(), part.secure.actualPort());
         }
         return part;
     }
 
+    /** The certificates, versions and cipher suites of the client listener; no certificate is asked of the peer. */
     private static HttpServerOptions secure(TlsOptions tls) {
-        PemKeyCertOptions certificates = new PemKeyCertOptions();
-        for (TlsOptions.Certificate certificate : tls.certificates()) {
-            certificates.addCertPath(certificate.certFile().toString());
-            certificates.addKeyPath(certificate.keyFile().toString());
-        }
-        HttpServerOptions options = new HttpServerOptions();
-        options.setSsl(true);
-        options.setKeyCertOptions(certificates);
-        return options;
+        HttpServerOptions ssl = new HttpServerOptions().setSsl(true);
+        TlsEndpoint endpoint = new TlsEndpoint(tls, Authorities.none());
+        ssl.setKeyCertOptions(KeyCertOptions.wrap(endpoint.keys()));
+        ssl.setEnabledSecureTransportProtocols(new LinkedHashSet<>(endpoint.protocols()));
+        endpoint.cipherSuites().forEach(ssl::addEnabledCipherSuite);
+        return ssl;
     }
 
-    private InetSocketAddress listen(String scheme, String host, int port, HttpServerOptions options)
+    /** New connections to the https port get the certificates that the files hold now. */
+    void reload(TlsOptions tls) {
+        if (secure == null) {
+            return;
+        }
+        try {
+            ServerSSLOptions ssl = secure(tls).getSslOptions();
+            Node.await(secure.updateSSLOptions(ssl, true).<Void>mapEmpty().toCompletionStage(), SECONDS);
+        } catch (ExecutionException | TimeoutException | IllegalArgumentException e) {
+            ServerLog.get().error("the https port keeps its old certificate: " + Node.cause(e));
+        }
+    }
+
+    private HttpServer listen(String scheme, String host, int port, HttpServerOptions options)
             throws Node.FatalException {
         options.setHost(host);
         options.setPort(Math.max(port, 0));
@@ -80,7 +95,7 @@ final class MonitoringPart {
                     .get(SECONDS, TimeUnit.SECONDS);
             InetSocketAddress bound = new InetSocketAddress(host, server.actualPort());
             ServerLog.get().info("Starting " + scheme + " monitor on " + Node.hostPort(host, bound));
-            return bound;
+            return server;
         } catch (ExecutionException | TimeoutException e) {
             throw new Node.FatalException("Can't start monitoring: " + host + ":" + port + ", " + Node.cause(e));
         } catch (InterruptedException e) {

@@ -17,6 +17,7 @@ import io.penstock.server.config.ServerOptions;
 import io.penstock.server.log.Level;
 import io.penstock.server.log.LogSettings;
 import io.penstock.server.log.ServerLog;
+import io.penstock.server.monitor.Diagnostics;
 import io.penstock.server.monitor.JetStreamSource;
 import io.penstock.server.monitor.Pages;
 import io.penstock.server.monitor.Source;
@@ -71,7 +72,10 @@ final class Node implements Source {
     private final ServerIdentity identity;
     private final Broker broker;
     private AccessControl access;
-    private JetStreamPart jetStream;
+
+    /** Null while JetStream is off. Written by the main thread. */
+    private volatile JetStreamPart jetStream;
+
     private MonitoringPart monitoring;
     private PortsFile portsFile;
 
@@ -127,15 +131,30 @@ final class Node implements Source {
         access.services().onReload(this::reloadForSystemAccount);
         Pages pages = new Pages(this);
         pages.registerWith(access.services());
+        new Diagnostics(this).registerWith(access.services());
         monitoring = MonitoringPart.start(this, pages);
         if (options.jetStream() != null) {
-            jetStream = JetStreamPart.start(broker, identity, options, this::bringIn);
-            jetStream.storedAccounts().forEach(this::bringIn);
+            startJetStream(options);
         }
         listen();
         state = State.RUNNING;
         log.info("Server is ready");
         writePortsFile();
+    }
+
+    private void startJetStream(ServerOptions from) throws FatalException {
+        jetStream = JetStreamPart.start(broker, identity, from, this::bringIn);
+        jetStream.storedAccounts().forEach(this::bringIn);
+    }
+
+    private void stopJetStream() {
+        JetStreamPart running = jetStream;
+        if (running != null) {
+            log.info("Initiating JetStream Shutdown...");
+            jetStream = null;
+            running.stop();
+            log.info("JetStream Shutdown");
+        }
     }
 
     /** Streams take in what their account imports also while none of its users is connected. */
@@ -255,7 +274,7 @@ final class Node implements Source {
         for (ConfigProblem warning : next.warnings()) {
             log.warn(warning.toString());
         }
-        Reload changes = Reload.between(options, next.options());
+        Reload changes = Reload.between(options, next.options(), identity.domain());
         apply(changes, next.options());
         changes.changes().forEach(change -> log.info("Reloaded: " + change));
         log.info("Reloaded server configuration (" + options.configDigest() + ")");
@@ -273,8 +292,12 @@ final class Node implements Source {
                 access.reload(next.auth());
             }
         } catch (IllegalArgumentException | AuthConfigException e) {
-            putBack();
+            putBack(false);
             throw new ConfigException(null, e.getMessage());
+        }
+        applyJetStream(next);
+        if (monitoring != null) {
+            monitoring.reload(next.broker().tls());
         }
         ServerOptions old = options;
         options = next;
@@ -290,12 +313,33 @@ final class Node implements Source {
         }
     }
 
+    private void applyJetStream(ServerOptions next) throws ConfigException {
+        if (next.jetStream() == null) {
+            stopJetStream();
+        } else if (jetStream != null) {
+            jetStream.reload(next.jetStream());
+        } else {
+            try {
+                startJetStream(next);
+                // Again, so that the other nodes hear where the peer link listens.
+                broker.reload(traced(next));
+            } catch (FatalException | IllegalArgumentException e) {
+                stopJetStream();
+                putBack(true);
+                throw new ConfigException(null, e.getMessage());
+            }
+        }
+    }
+
     /** After a reload that failed half-way: everything as it was. */
-    private void putBack() {
+    private void putBack(boolean accounts) {
         try {
             broker.reload(traced(options));
+            if (accounts) {
+                access.reload(options.auth());
+            }
             log.configure(settings(options.logging()));
-        } catch (IOException | IllegalArgumentException e) {
+        } catch (IOException | IllegalArgumentException | AuthConfigException e) {
             log.error("after a refused reload the old configuration could not be put back: " + e.getMessage());
         }
     }
@@ -328,11 +372,7 @@ final class Node implements Source {
         state = State.STOPPING;
         log.info("Initiating Shutdown...");
         // JetStream first: whoever waits for messages is told while the connections are still there.
-        if (jetStream != null) {
-            log.info("Initiating JetStream Shutdown...");
-            jetStream.stop();
-            log.info("JetStream Shutdown");
-        }
+        stopJetStream();
         quietly("closing connections", broker.stop());
         if (monitoring != null) {
             monitoring.close();

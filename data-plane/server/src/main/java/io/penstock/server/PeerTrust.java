@@ -38,8 +38,6 @@ final class PeerTrust implements LinkTrust {
         if (tls == null) {
             return null;
         }
-        return called == null
-                ? tls.accepting(channel)
-                : tls.dialling(channel, called.getHostString(), called.getPort());
+        return called == null ? tls.accepting() : tls.dialling(called.getHostString(), called.getPort());
     }
 }

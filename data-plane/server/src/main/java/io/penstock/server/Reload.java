@@ -12,6 +12,7 @@ import io.penstock.server.config.ServerOptions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.TreeSet;
 import java.util.function.Function;
 
 /**
@@ -19,7 +20,7 @@ import java.util.function.Function;
  * while running: one that cannot refuses the whole reload.
  *
  * @param changes lines for the log, {@code Reloaded: …} without the first word
- * @param auth whether accounts, users or trust changed
+ * @param auth whether accounts, users or trust are to be put into force again
  */
 record Reload(List<String> changes, boolean auth) {
     private static final String REFUSED = "config reload not supported for ";
@@ -61,6 +62,12 @@ record Reload(List<String> changes, boolean auth) {
 
     /** Compares two configurations. Throws when one of the differences needs a restart. */
     static Reload between(ServerOptions old, ServerOptions next) throws ConfigException {
+        return between(
+                old, next, old.jetStream() == null ? null : old.jetStream().domain());
+    }
+
+    /** @param domain the JetStream domain that the server was started with, or null */
+    static Reload between(ServerOptions old, ServerOptions next, String domain) throws ConfigException {
         for (Fixed fixed : FIXED) {
             requireSame(fixed.name(), fixed.value().apply(old), fixed.value().apply(next));
         }
@@ -69,19 +76,25 @@ record Reload(List<String> changes, boolean auth) {
                 withoutTls(old.broker().webSocket()),
                 withoutTls(next.broker().webSocket()));
         requireTrustKept(old.auth(), next.auth());
-        requireStoreKept(old.jetStream(), next.jetStream());
-        if ((old.broker().tls() == null) != (next.broker().tls() == null)
-                && old.broker().webSocket() != null
-                && old.broker().webSocket().tls() != null) {
-            requireSame("TLSConfig", old.broker().tls(), next.broker().tls());
+        if (next.jetStream() != null) {
+            requireSame("JetStreamDomain", domain, next.jetStream().domain());
+        }
+        if (old.jetStream() != null && next.jetStream() != null) {
+            requireStoreKept(old.jetStream(), next.jetStream());
+        } else if (old.jetStream() != null && old.broker().cluster() != null) {
+            throw new ConfigException(
+                    null, REFUSED + "disabling JetStream on a member of a cluster; stop the node, or restart it");
         }
         List<String> changes = new ArrayList<>();
         logging(old.logging(), next.logging(), changes);
         limits(old.broker(), next.broker(), changes);
         cluster(old.broker().cluster(), next.broker().cluster(), changes);
         files(old, next, changes);
+        jetStream(old.jetStream(), next.jetStream(), changes);
         boolean auth = auth(old.auth(), next.auth(), changes);
-        return new Reload(List.copyOf(changes), auth);
+        // The resolver's folder may have changed, and the global account has JetStream when the server has.
+        boolean again = next.auth().operator() != null || (old.jetStream() == null) != (next.jetStream() == null);
+        return new Reload(List.copyOf(changes), auth || again);
     }
 
     private static void requireSame(String name, Object old, Object next) throws ConfigException {
@@ -94,7 +107,7 @@ record Reload(List<String> changes, boolean auth) {
         return value == null ? "" : value.toString();
     }
 
-    /** Certificates are read anew at each reload; the rest of the listener stays. */
+    /** Certificates and trusted proxies are read anew at each reload; the rest of the listener stays. */
     private static List<Object> withoutTls(WebSocketOptions options) {
         if (options == null) {
             return List.of();
@@ -105,7 +118,7 @@ record Reload(List<String> changes, boolean auth) {
                 shown(options.advertise()),
                 options.tls() == null ? "no_tls" : "tls",
                 options.sameOrigin(),
-                options.allowedOrigins(),
+                new TreeSet<>(options.allowedOrigins()),
                 options.handshakeTimeout(),
                 options.compression(),
                 shown(options.jwtCookie()),
@@ -125,15 +138,17 @@ record Reload(List<String> changes, boolean auth) {
             throw new ConfigException(null, REFUSED + "moving to or from an account resolver");
         }
         if (oldTrust != null) {
-            requireSame("TrustedOperators", oldTrust.operatorJwts(), newTrust.operatorJwts());
-            requireSame("TrustedKeys", oldTrust.trustedKeys(), newTrust.trustedKeys());
-            if (!Objects.equals(oldTrust.resolver(), newTrust.resolver())) {
-                throw new ConfigException(null, REFUSED + "AccountResolver: the resolver's own settings");
-            }
+            requireSame(
+                    "TrustedOperators", new TreeSet<>(oldTrust.operatorJwts()), new TreeSet<>(newTrust.operatorJwts()));
+            requireSame("TrustedKeys", new TreeSet<>(oldTrust.trustedKeys()), new TreeSet<>(newTrust.trustedKeys()));
+            requireSame(
+                    "AccountResolver",
+                    oldTrust.resolver().kind(),
+                    newTrust.resolver().kind());
         }
-        boolean wasImplicit = old.systemAccount() == null || old.systemAccount().isEmpty();
-        if (!wasImplicit) {
-            requireSame("SystemAccount", old.systemAccount(), next.systemAccount());
+        // An operator's JWT may name the system account where the file does not; that is compared when it is applied.
+        if (oldTrust == null || (old.systemAccount() != null && next.systemAccount() != null)) {
+            requireSame("SystemAccount", systemAccount(old), systemAccount(next));
         }
         // A default user may go, but only together with the user itself; a new one would let strangers in unnoticed.
         boolean hadNone = old.noAuthUser() == null || old.noAuthUser().isEmpty();
@@ -143,6 +158,12 @@ record Reload(List<String> changes, boolean auth) {
         }
     }
 
+    private static String systemAccount(AuthConfig auth) {
+        return auth.systemAccount() == null || auth.systemAccount().isEmpty()
+                ? AuthConfig.DEFAULT_SYSTEM_ACCOUNT
+                : auth.systemAccount();
+    }
+
     private static boolean hasUser(AuthConfig auth, String name) {
         return auth.authorization().users().stream().anyMatch(user -> name.equals(user.user()))
                 || auth.accounts().stream()
@@ -150,10 +171,6 @@ record Reload(List<String> changes, boolean auth) {
     }
 
     private static void requireStoreKept(JetStreamSettings old, JetStreamSettings next) throws ConfigException {
-        if (old == null || next == null) {
-            requireSame("JetStream", old != null, next != null);
-            return;
-        }
         if (!Objects.equals(old.storeDirectory(), next.storeDirectory())) {
             throw new ConfigException(null, REFUSED + "jetstream storage directory");
         }
@@ -163,16 +180,26 @@ record Reload(List<String> changes, boolean auth) {
         if (next.maxMemory() < old.maxMemory() || next.maxStorage() < old.maxStorage()) {
             throw new ConfigException(null, REFUSED + "decreasing jetstream max memory and store");
         }
-        requireSame("JetStreamMaxMemory", old.maxMemory(), next.maxMemory());
-        requireSame("JetStreamMaxStore", old.maxStorage(), next.maxStorage());
-        requireSame("JetStreamDomain", old.domain(), next.domain());
+        if (!old.encryption().equals(next.encryption())) {
+            throw new ConfigException(null, REFUSED + "JetStreamKey, JetStreamOldKey or JetStreamCipher");
+        }
         requireSame("JetStreamUniqueTag", old.uniqueTag(), next.uniqueTag());
         requireSame("NoJetStreamStrict", !old.strict(), !next.strict());
         requireSame("SyncAlways", old.syncAlways(), next.syncAlways());
         requireSame("SyncInterval", Durations.format(old.syncInterval()), Durations.format(next.syncInterval()));
-        requireSame("JetStreamLimits", old.limits(), next.limits());
-        requireSame("JetStreamLimits", old.batches(), next.batches());
         requireSame("JetStreamRequestQueueLimit", old.queues(), next.queues());
+    }
+
+    private static void jetStream(JetStreamSettings old, JetStreamSettings next, List<String> changes) {
+        if (old == null || next == null) {
+            changed("JetStream", old != null, next != null, changes);
+            return;
+        }
+        changed("JetStream max_mem_store", old.maxMemory(), next.maxMemory(), changes);
+        changed("JetStream max_file_store", old.maxStorage(), next.maxStorage(), changes);
+        if (!old.limits().equals(next.limits()) || !old.batches().equals(next.batches())) {
+            changes.add("JetStream limits");
+        }
     }
 
     private static void logging(ServerOptions.Logging old, ServerOptions.Logging next, List<String> changes) {
@@ -207,6 +234,13 @@ record Reload(List<String> changes, boolean auth) {
                 changes);
         if (old.noFastProducerStall() != next.noFastProducerStall()) {
             changes.add("fast producers will " + (next.noFastProducerStall() ? "not " : "") + "be stalled");
+        }
+        if (old.webSocket() != null && next.webSocket() != null) {
+            changed(
+                    "websocket trusted_proxies",
+                    old.webSocket().trustedProxies().networks(),
+                    next.webSocket().trustedProxies().networks(),
+                    changes);
         }
         // Files behind the names may have changed, so TLS is read anew whenever there is any.
         if (old.tls() != null || next.tls() != null) {

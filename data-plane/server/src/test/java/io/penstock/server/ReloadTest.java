@@ -70,8 +70,9 @@ class ReloadTest {
                 "jetstream { store_dir: /a }|jetstream { store_dir: /b }|jetstream storage directory",
                 "jetstream { max_mem: 2M }|jetstream { max_mem: 1M }|decreasing jetstream max memory and store",
                 "jetstream { max_mem: 2M }|jetstream { }|jetstream dynamic max memory and store",
-                "jetstream { max_mem: 1M }|jetstream { max_mem: 2M }|JetStreamMaxMemory: old=1000000, new=2000000",
-                "port: 1|port: 1; jetstream: enabled|JetStream: old=false, new=true",
+                "jetstream { }|jetstream { key: secret }|JetStreamKey",
+                "port: 1|port: 1; jetstream { domain: a }|JetStreamDomain: old=, new=a",
+                "accounts { S {} }|accounts { S {} }; system_account: S|SystemAccount: old=$SYS, new=S",
                 "jetstream { domain: a }|jetstream { domain: b }|JetStreamDomain: old=a, new=b",
                 "port: 1|port: 1; resolver: MEMORY; trusted_keys: OAAACAQDAQCQMBYIBEFAWDANBYHRAEISCMKBKFQXDAMRUGY4DUPB7JSU"
                         + "|moving to or from an account resolver"
@@ -80,6 +81,15 @@ class ReloadTest {
         assertThatThrownBy(() -> between(old, next))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("config reload not supported for " + message);
+    }
+
+    @Test
+    void takesListsInAnotherOrder() throws Exception {
+        String listener = "websocket { port: 1, no_tls: true, allowed_origins: [%s] }";
+
+        assertThat(between(listener.formatted("'http://a', 'http://b'"), listener.formatted("'http://b', 'http://a'"))
+                        .changes())
+                .isEmpty();
     }
 
     @Test

@@ -4,12 +4,9 @@ import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import javax.naming.InvalidNameException;
-import javax.naming.ldap.LdapName;
-import javax.naming.ldap.Rdn;
+import java.util.TreeSet;
 import javax.security.auth.x500.X500Principal;
 
 /** The names by which a certificate can be a user: e-mail, DNS name, URI, then the subject. */
@@ -30,6 +27,11 @@ public final class CertificateNames {
             }
         }
         return matchSubject(certificate.getSubjectX500Principal(), users);
+    }
+
+    /** The DNS names of a certificate. */
+    public static List<String> hosts(X509Certificate certificate) {
+        return names(certificate, DNS);
     }
 
     /** Whether one of its DNS names is this host's; {@code *} stands for the first label alone (RFC 6125, 6.4.3). */
@@ -56,37 +58,22 @@ public final class CertificateNames {
         return found;
     }
 
-    private static String matchSubject(X500Principal subject, Set<String> users) {
-        if (subject.getName().isEmpty()) {
-            return null;
-        }
+    private static String matchSubject(X500Principal principal, Set<String> users) {
+        CertificateSubject subject = new CertificateSubject(principal);
+        DistinguishedName shown = subject.name();
         String reordered = null;
-        LdapName shown = parse(subject.getName());
-        for (String user : users) {
-            LdapName wanted = parse(user);
-            // A user name that is no distinguished name can match only literally.
-            if (shown == null || wanted == null || wanted.isEmpty()) {
-                continue;
-            }
-            if (wanted.equals(shown)) {
+        // Sorted, so that the same user is chosen each time when several match.
+        for (String user : shown == null ? Set.<String>of() : new TreeSet<>(users)) {
+            DistinguishedName wanted = DistinguishedName.parse(user);
+            if (shown.equals(wanted)) {
                 return user;
             }
-            if (wanted.size() == shown.size() && parts(wanted).equals(parts(shown))) {
+            if (reordered == null && wanted != null && shown.equalsInAnyOrder(wanted)) {
                 reordered = user;
             }
         }
-        return reordered;
-    }
-
-    private static LdapName parse(String name) {
-        try {
-            return new LdapName(name);
-        } catch (InvalidNameException e) {
-            return null;
-        }
-    }
-
-    private static Set<Rdn> parts(LdapName name) {
-        return new HashSet<>(name.getRdns());
+        return reordered != null
+                ? reordered
+                : subject.texts().stream().filter(users::contains).findFirst().orElse(null);
     }
 }

@@ -1,12 +1,16 @@
 package io.penstock.broker.auth;
 
 import io.penstock.broker.Account;
+import io.penstock.broker.AuthResult;
 import io.penstock.broker.Broker;
+import io.penstock.broker.ClosedReason;
+import io.penstock.broker.Connection;
 import io.penstock.broker.ServerIdentity;
 import io.penstock.broker.resolver.AccountDirectory;
-import io.penstock.broker.resolver.AccountResolver;
 import io.penstock.broker.resolver.ClaimsException;
 import io.penstock.broker.resolver.LoadedAccount;
+import io.penstock.broker.resolver.ReplaceableResolver;
+import io.penstock.broker.resolver.ResolverConfig;
 import io.penstock.broker.resolver.Resolvers;
 import io.penstock.broker.resolver.TrustChain;
 import io.penstock.broker.system.AccountReports;
@@ -17,6 +21,8 @@ import io.penstock.claims.NKeys;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
@@ -26,8 +32,13 @@ import org.slf4j.LoggerFactory;
 final class OperatorAccess extends AccessControl {
     private static final Logger LOG = LoggerFactory.getLogger(OperatorAccess.class);
 
-    private final OperatorConfig config;
-    private final AccountResolver resolver;
+    /** Written by reloads, one at a time. */
+    private volatile OperatorConfig config;
+
+    /** Null when there is no system account. */
+    private final String systemName;
+
+    private final ReplaceableResolver resolver;
     private final AccountDirectory directory;
     private final OperatorAuthenticator authenticator;
     private final SystemAccount system;
@@ -37,12 +48,13 @@ final class OperatorAccess extends AccessControl {
             InstantSource clock,
             Workers workers,
             OperatorConfig config,
-            AccountResolver resolver,
+            ReplaceableResolver resolver,
             TrustChain trust,
             String systemName)
             throws AuthConfigException {
         super(broker, clock, workers);
         this.config = config;
+        this.systemName = systemName;
         this.resolver = resolver;
         this.directory = new AccountDirectory(
                 broker.accounts(),
@@ -67,7 +79,7 @@ final class OperatorAccess extends AccessControl {
         if (hasSystem) {
             broker.accounts().setSystem(systemName);
         }
-        checkPreload();
+        checkPreload(config);
         if (hasSystem) {
             loadSystem(systemName);
         }
@@ -91,7 +103,8 @@ final class OperatorAccess extends AccessControl {
             TrustChain trust = TrustChain.of(
                     operator.operatorJwts(), operator.trustedKeys(), ServerIdentity.PROTOCOL_VERSION, clock.instant());
             String systemName = systemName(config, trust);
-            AccountResolver resolver = Resolvers.open(operator.resolver(), operator.preload());
+            ReplaceableResolver resolver =
+                    new ReplaceableResolver(Resolvers.open(operator.resolver(), operator.preload()));
             return new OperatorAccess(broker, clock, workers, operator, resolver, trust, systemName);
         } catch (IllegalArgumentException | IOException e) {
             throw new AuthConfigException(e.getMessage(), e);
@@ -139,8 +152,8 @@ final class OperatorAccess extends AccessControl {
         return trust.systemAccount().isEmpty() ? null : trust.systemAccount();
     }
 
-    private void checkPreload() throws AuthConfigException {
-        for (Map.Entry<String, String> entry : config.preload().entrySet()) {
+    private void checkPreload(OperatorConfig from) throws AuthConfigException {
+        for (Map.Entry<String, String> entry : from.preload().entrySet()) {
             try {
                 String subject = AccountDirectory.decode(entry.getValue()).subject();
                 if (!subject.equals(entry.getKey())) {
@@ -185,30 +198,70 @@ final class OperatorAccess extends AccessControl {
     public void reload(AuthConfig next) throws AuthConfigException {
         OperatorConfig operator = next.operator();
         if (operator == null
-                || !operator.operatorJwts().equals(config.operatorJwts())
-                || !operator.trustedKeys().equals(config.trustedKeys())
-                || !operator.resolver().equals(config.resolver())) {
+                || !Set.copyOf(operator.operatorJwts()).equals(Set.copyOf(config.operatorJwts()))
+                || !Set.copyOf(operator.trustedKeys()).equals(Set.copyOf(config.trustedKeys()))
+                || operator.resolver().kind() != config.resolver().kind()) {
             throw new AuthConfigException(
                     "config reload not supported for TrustedOperators, TrustedKeys or AccountResolver; restart the server");
         }
         refuseMixture(next);
+        String nextSystem = systemName(next, directory.trust());
+        if (!Objects.equals(nextSystem, systemName)) {
+            throw new AuthConfigException(
+                    "config reload not supported for SystemAccount: old=" + systemName + ", new=" + nextSystem);
+        }
+        checkPreload(operator);
         try {
-            workers.claims().submit(() -> storePreload(operator.preload())).get();
+            workers.claims().submit(() -> reloadAccounts(operator)).get();
         } catch (ExecutionException e) {
-            throw new AuthConfigException("resolver_preload: " + e.getCause().getMessage(), e.getCause());
+            throw new AuthConfigException("resolver: " + e.getCause().getMessage(), e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new AuthConfigException("interrupted while reloading resolver_preload", e);
+            throw new AuthConfigException("interrupted while reloading the resolver", e);
         }
+        authenticator.reload(operator.pinnedAccounts(), operator.defaultSentinel());
+        closeRefused(operator);
+        config = operator;
     }
 
-    private Void storePreload(Map<String, String> preload) throws ClaimsException, IOException {
-        for (String jwt : preload.values()) {
-            var claims = AccountDirectory.decode(jwt);
-            directory.validate(claims);
-            directory.update(claims, jwt);
+    private Void reloadAccounts(OperatorConfig next) throws ClaimsException, IOException {
+        if (!next.resolver().equals(config.resolver())) {
+            resolver.replace(Resolvers.open(next.resolver(), next.preload()));
+        }
+        for (String jwt : next.preload().values()) {
+            directory.update(AccountDirectory.decode(jwt), jwt);
+        }
+        if (next.resolver().kind() == ResolverConfig.Kind.MEMORY) {
+            for (String account : config.preload().keySet()) {
+                if (!next.preload().containsKey(account) && !account.equals(systemName)) {
+                    directory.delete(account);
+                }
+            }
+        }
+        if (resolver.keepsAll()) {
+            directory.refresh();
         }
         return null;
+    }
+
+    /** Closes the connections of accounts that are no longer pinned, and those let in by a sentinel that is gone. */
+    private void closeRefused(OperatorConfig next) {
+        String sentinel = config.defaultSentinel();
+        boolean sentinelGone = sentinel != null && !sentinel.equals(next.defaultSentinel());
+        for (Connection connection : broker.connections()) {
+            Account account = connection.account();
+            if (account == null) {
+                continue;
+            }
+            boolean unpinned =
+                    !next.pinnedAccounts().isEmpty() && !next.pinnedAccounts().contains(account.name());
+            boolean bySentinel = sentinelGone
+                    && sentinel.equals(connection.identity().jwt())
+                    && !sentinel.equals(connection.request().jwt());
+            if (unpinned || bySentinel) {
+                connection.close(ClosedReason.AUTHENTICATION_FAILURE, AuthResult.VIOLATION);
+            }
+        }
     }
 
     @Override

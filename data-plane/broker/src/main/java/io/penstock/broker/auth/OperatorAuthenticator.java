@@ -23,8 +23,8 @@ final class OperatorAuthenticator implements Authenticator {
     private final AccountDirectory accounts;
     private final UserVerifier verifier;
     private final VerifiedTokens tokens;
-    private final Set<String> pinned;
-    private final String sentinel;
+    private volatile Set<String> pinned;
+    private volatile String defaultSentinel;
     private final InstantSource clock;
     private final Executor executor;
     private final LongAdder pinnedFailures = new LongAdder();
@@ -42,7 +42,7 @@ final class OperatorAuthenticator implements Authenticator {
         this.verifier = verifier;
         this.tokens = tokens;
         this.pinned = Set.copyOf(pinned);
-        this.sentinel = sentinel;
+        this.defaultSentinel = sentinel;
         this.clock = clock;
         this.executor = executor;
     }
@@ -60,6 +60,12 @@ final class OperatorAuthenticator implements Authenticator {
     @Override
     public boolean acceptsImplicit(ConnectionType type) {
         return false;
+    }
+
+    /** Applies to logins from now on. */
+    void reload(List<String> nextPinned, String nextSentinel) {
+        pinned = Set.copyOf(nextPinned);
+        defaultSentinel = nextSentinel;
     }
 
     long pinnedFailures() {
@@ -133,6 +139,7 @@ final class OperatorAuthenticator implements Authenticator {
                 failure = "user JWT is not valid: " + e.getMessage();
             }
         }
+        String sentinel = defaultSentinel;
         if (sentinel == null) {
             throw new RefusedException(failure);
         }
@@ -144,7 +151,8 @@ final class OperatorAuthenticator implements Authenticator {
     }
 
     private void requirePinned(String account) throws RefusedException {
-        if (!pinned.isEmpty() && !pinned.contains(account)) {
+        Set<String> allowed = pinned;
+        if (!allowed.isEmpty() && !allowed.contains(account)) {
             pinnedFailures.increment();
             throw new RefusedException("account " + account + " is not among resolver_pinned_accounts");
         }

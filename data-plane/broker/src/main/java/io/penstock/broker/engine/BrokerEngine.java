@@ -9,6 +9,7 @@ import io.penstock.broker.BrokerOptions;
 import io.penstock.broker.BrokerStats;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.Connection;
+import io.penstock.broker.ConnectionInfo;
 import io.penstock.broker.ConnectionSnapshot;
 import io.penstock.broker.ConnectionType;
 import io.penstock.broker.InterestStats;
@@ -65,6 +66,9 @@ public final class BrokerEngine implements Broker {
     private final Map<Long, ClientConnection> connections = new ConcurrentHashMap<>();
     private final List<BrokerEvents> events = new CopyOnWriteArrayList<>();
     private final AtomicLong ids = new AtomicLong();
+    /** Sockets of clients, including those whose connection has ended and that still send their last bytes. */
+    private final AtomicLong openChannels = new AtomicLong();
+
     private final SecureRandom nonces = new SecureRandom();
     private final Instant started = Instant.now();
     private final AtomicBoolean tellScheduled = new AtomicBoolean();
@@ -262,6 +266,18 @@ public final class BrokerEngine implements Broker {
             connection.setPingInterval(pingInterval(connection.type()));
         }
         closeExcess(changed.maxConnections());
+        closeUnpinned();
+    }
+
+    /** A key that is taken out of {@code pinned_certs} loses the connections it has. */
+    private void closeUnpinned() {
+        for (ClientConnection connection : connections.values()) {
+            TlsContexts tls = connection.type() == ConnectionType.WEBSOCKET ? webSocketTls : clientTls;
+            ConnectionInfo info = connection.info();
+            if (tls != null && info.tls() && !tls.isPinned(info.peerCertificates())) {
+                connection.close(ClosedReason.TLS_HANDSHAKE_FAILURE);
+            }
+        }
     }
 
     private void closeExcess(int most) {
@@ -322,12 +338,10 @@ public final class BrokerEngine implements Broker {
     }
 
     private Future<Void> awaitChannelsClosed(long since) {
-        if (connections.isEmpty() || System.nanoTime() - since > TimeUnit.MILLISECONDS.toNanos(STOP_MILLIS)) {
-            // Closing connections linger a little; the loops may stop when that is over.
-            return vertx.timer(connections.isEmpty() && counters.totalConnections.sum() == 0 ? 1 : 300)
-                    .mapEmpty();
+        if (openChannels.get() == 0 || System.nanoTime() - since > TimeUnit.MILLISECONDS.toNanos(STOP_MILLIS)) {
+            return Future.succeededFuture();
         }
-        return vertx.timer(10).compose(ignored -> awaitChannelsClosed(since));
+        return vertx.timer(2).compose(ignored -> awaitChannelsClosed(since));
     }
 
     @Override
@@ -410,8 +424,13 @@ public final class BrokerEngine implements Broker {
     /** Takes a new connection in; false when there are too many, and it is being closed. */
     boolean admit(ClientConnection connection) {
         counters.totalConnections.increment();
+        openChannels.incrementAndGet();
+        connection.channel().closeFuture().addListener(ignored -> openChannels.decrementAndGet());
         int most = options.maxConnections();
         if (most >= 0 && connections.size() >= most) {
+            if (connection.type() == ConnectionType.WEBSOCKET) {
+                connection.session.sendInfo(false);
+            }
             connection.close(ClosedReason.MAX_CONNECTIONS_EXCEEDED, ErrorText.CONNECTIONS);
             return false;
         }
@@ -500,6 +519,11 @@ public final class BrokerEngine implements Broker {
     @Override
     public BrokerStats stats() {
         return Snapshots.stats(this, started, connections.size(), TrafficStats.NONE);
+    }
+
+    @Override
+    public Map<String, Long> queueLengths() {
+        return Loops.queueLengths(lanes);
     }
 
     @Override

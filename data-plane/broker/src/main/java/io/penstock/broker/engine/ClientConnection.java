@@ -29,6 +29,7 @@ final class ClientConnection extends Wire implements Connection {
     ProtocolTrace trace;
 
     private volatile String label;
+    private volatile String forwardedFor;
 
     private volatile ConnectionInfo info;
     private volatile WebSocketFraming framing;
@@ -63,7 +64,13 @@ final class ClientConnection extends Wire implements Connection {
 
     /** How the log names it. */
     String label() {
-        return label;
+        String claimed = forwardedFor;
+        return claimed == null ? label : claimed + "/" + label;
+    }
+
+    /** Puts an address that nobody vouches for in front of the label; null for none. */
+    void setForwardedFor(String claimed) {
+        forwardedFor = claimed;
     }
 
     void setLabel(String changed) {

@@ -1,8 +1,8 @@
 package io.penstock.broker.engine;
 
 import io.netty.channel.ChannelHandlerContext;
-import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.penstock.broker.ClosedReason;
 import io.penstock.protocol.ProtocolParser;
 
@@ -10,6 +10,9 @@ import io.penstock.protocol.ProtocolParser;
 final class ClientInput extends WireInput {
     private final ClientConnection connection;
     private final ProtocolParser parser;
+
+    /** Whether the client has announced that it sends no more. */
+    private boolean peerClosed;
 
     ClientInput(ClientConnection connection) {
         super(connection);
@@ -36,9 +39,15 @@ final class ClientInput extends WireInput {
     /** Reads on after the parser was resumed. */
     void readDeferred() {
         byte[] bytes = takeDeferred();
-        if (bytes.length == 0) {
-            return;
+        if (bytes.length > 0) {
+            parseDeferred(bytes);
         }
+        if (peerClosed) {
+            peerClosed();
+        }
+    }
+
+    private void parseDeferred(byte[] bytes) {
         connection.lane.beginBurst(connection);
         int parsed = parser.parse(bytes, 0, bytes.length);
         if (parsed < bytes.length && !connection.isClosed()) {
@@ -47,13 +56,26 @@ final class ClientInput extends WireInput {
         connection.lane.endBurst();
     }
 
+    // Under TLS 1.3 close_notify ends one direction only, and clients wait for ours before they close the socket.
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof SslCloseCompletionEvent closed && closed.isSuccess()) {
+            peerClosed();
+        }
+        context.fireUserEventTriggered(event);
+    }
+
+    /** Closes the connection as soon as everything that the client sent before is processed. */
+    void peerClosed() {
+        peerClosed = true;
+        if (!hasDeferred()) {
+            connection.close(ClosedReason.CLIENT_CLOSED);
+        }
+    }
+
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         connection.engine.log(connection, "connection failed: {}", cause.toString());
-        if (cause instanceof CorruptedFrameException) {
-            connection.close(ClosedReason.PROTOCOL_VIOLATION);
-            return;
-        }
         connection.lost(
                 cause instanceof DecoderException ? ClosedReason.TLS_HANDSHAKE_FAILURE : ClosedReason.READ_ERROR);
         var _ = context.close();

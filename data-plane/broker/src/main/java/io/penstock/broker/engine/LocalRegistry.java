@@ -9,6 +9,7 @@ import io.penstock.broker.internal.AccountListener;
 import io.penstock.broker.internal.JetStreamLimits;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -106,6 +107,11 @@ final class LocalRegistry implements AccountRegistry {
         }
     }
 
+    @Override
+    public void removeListener(AccountListener listener) {
+        listeners.remove(listener);
+    }
+
     void enabled(LocalAccount account, JetStreamLimits limits) {
         for (AccountListener listener : listeners) {
             listener.accountEnabled(account.name(), account.internalClient(ConnectionKind.JETSTREAM), limits);
@@ -120,6 +126,7 @@ final class LocalRegistry implements AccountRegistry {
 
     /** As {@link AccountListener#refusal}; null on a server without JetStream. */
     byte[] refusal(String subject) {
-        return listeners.isEmpty() ? null : listeners.getFirst().refusal(subject);
+        Iterator<AccountListener> all = listeners.iterator();
+        return all.hasNext() ? all.next().refusal(subject) : null;
     }
 }

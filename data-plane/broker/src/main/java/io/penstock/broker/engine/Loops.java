@@ -1,5 +1,6 @@
 package io.penstock.broker.engine;
 
+import io.netty.util.concurrent.SingleThreadEventExecutor;
 import io.penstock.broker.BrokerOptions;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -9,6 +10,8 @@ import io.vertx.core.transport.Transport;
 import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /** Makes the event loops. */
@@ -67,6 +70,16 @@ final class Loops {
             lane.loop.execute(() -> lanes.bind(lane));
         }
         return lanes;
+    }
+
+    static Map<String, Long> queueLengths(Lanes lanes) {
+        Map<String, Long> lengths = new TreeMap<>();
+        for (LoopLane lane : lanes.loops()) {
+            if (lane.loop instanceof SingleThreadEventExecutor loop) {
+                lengths.put("Event loop " + lane.index, (long) loop.pendingTasks());
+            }
+        }
+        return lengths;
     }
 
     static void watchDeadlines(Lanes lanes, BrokerOptions options) {

@@ -9,6 +9,7 @@ import io.penstock.broker.ClosedReason;
 import io.penstock.broker.auth.Secrets;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.CompressionMode;
+import io.penstock.broker.route.ForeignServer;
 import io.penstock.broker.route.FrameEncoder;
 import io.penstock.broker.route.NodeTls;
 import io.penstock.broker.route.RouteConnect;
@@ -143,7 +144,7 @@ final class RouteSession implements RouteSink {
             if (tls != null) {
                 // INFO goes in the clear, so it must be past the place where TLS will stand.
                 route.lane.flush();
-                encrypt(tls.accepting(route.channel()));
+                encrypt(tls.accepting());
             }
         }
     }
@@ -171,20 +172,35 @@ final class RouteSession implements RouteSink {
     @Override
     public void onInfo(byte[] bytes, int offset, int length) {
         RouteInfo info;
+        String foreign;
         try {
+            foreign = stage == Stage.GREETING ? ForeignServer.refusal(bytes, offset, length) : null;
             info = RouteInfo.read(bytes, offset, length);
         } catch (IOException e) {
             LOG.warn("{} - rid:{} - INFO cannot be read: {}", route.host(), route.id, e.getMessage());
             route.close(ClosedReason.PARSE_ERROR, null);
             return;
         }
-        if (stage == Stage.OPEN) {
+        if (foreign != null) {
+            refuseForeign(foreign);
+        } else if (stage == Stage.OPEN) {
             mesh.informed(route, info);
         } else if (route.remote() == null && stage == Stage.GREETING) {
             route.setRemote(info);
             if (dial != null) {
                 answer(info);
             }
+        }
+    }
+
+    private void refuseForeign(String reason) {
+        if (dial == null) {
+            LOG.error("{} - rid:{} - {}", route.host(), route.id, reason);
+            refuse(ClosedReason.PROTOCOL_VIOLATION, reason);
+        } else {
+            // The failed dial is logged with its address. A nats-server would take an -ERR here for a failed login.
+            refusal = reason;
+            route.close(ClosedReason.PROTOCOL_VIOLATION, null);
         }
     }
 
@@ -204,8 +220,7 @@ final class RouteSession implements RouteSink {
             finish(RouteDial.Outcome.FAILED, detail);
             route.close(ClosedReason.TLS_HANDSHAKE_FAILURE, null);
         } else if (tls != null) {
-            encrypt(tls.dialling(
-                    route.channel(), dial.address().host(), dial.address().port()));
+            encrypt(tls.dialling(dial.address().host(), dial.address().port()));
         } else {
             greet();
         }

@@ -57,7 +57,7 @@ final class TlsStart extends ChannelInboundHandlerAdapter {
             connection.close(ClosedReason.TLS_HANDSHAKE_FAILURE, ErrorText.THROTTLED);
             return;
         }
-        pipeline().addFirst("tls", tls.handler(connection.channel()));
+        pipeline().addFirst("tls", tls.handler());
     }
 
     private ChannelPipeline pipeline() {
@@ -115,8 +115,13 @@ final class TlsStart extends ChannelInboundHandlerAdapter {
             connection.close(ClosedReason.TLS_HANDSHAKE_FAILURE);
             return;
         }
-        ConnectionInfo info = connection.info();
-        connection.setInfo(new ConnectionInfo(
+        connection.setInfo(encrypted(connection.info(), session));
+        ready();
+    }
+
+    /** The same connection with what its handshake settled. */
+    static ConnectionInfo encrypted(ConnectionInfo info, SSLSession session) {
+        return new ConnectionInfo(
                 info.id(),
                 info.kind(),
                 info.type(),
@@ -126,9 +131,8 @@ final class TlsStart extends ChannelInboundHandlerAdapter {
                 true,
                 session.getProtocol().replace("TLSv", ""),
                 session.getCipherSuite(),
-                chain,
-                info.listenerNoAuthUser()));
-        ready();
+                peerChain(session),
+                info.listenerNoAuthUser());
     }
 
     private static List<X509Certificate> peerChain(SSLSession session) {

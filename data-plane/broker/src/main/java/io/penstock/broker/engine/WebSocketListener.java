@@ -16,38 +16,39 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.netty.handler.codec.http.websocketx.WebSocket13FrameDecoder;
 import io.netty.handler.codec.http.websocketx.WebSocket13FrameEncoder;
-import io.netty.handler.codec.http.websocketx.WebSocketDecoderConfig;
 import io.netty.handler.codec.http.websocketx.extensions.WebSocketExtensionData;
 import io.netty.handler.codec.http.websocketx.extensions.WebSocketExtensionFilter;
 import io.netty.handler.codec.http.websocketx.extensions.WebSocketExtensionFilterProvider;
 import io.netty.handler.codec.http.websocketx.extensions.WebSocketServerExtension;
 import io.netty.handler.codec.http.websocketx.extensions.compression.PerMessageDeflateServerExtensionHandshaker;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.NetUtil;
+import io.penstock.broker.ClosedReason;
 import io.penstock.broker.ConnectionInfo;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.ConnectionType;
 import io.penstock.broker.WebSocketOptions;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Takes WebSocket connections of clients into the broker. On the connections' loops. */
 final class WebSocketListener {
+    private static final Logger LOG = LoggerFactory.getLogger(WebSocketListener.class);
     private static final String DEFLATE = "permessage-deflate";
     private static final String DEFLATE_ANSWER =
             "permessage-deflate; server_no_context_takeover; client_no_context_takeover";
     /** Smaller messages are not worth compressing. */
-    private static final int COMPRESSED_FROM = 64;
-
-    /** Wire bytes before login, besides one control line. */
-    private static final int BEFORE_LOGIN = 64 * 1024;
+    private static final int COMPRESSED_FROM = 65;
 
     private static final int MAX_FRAME = 64 * 1024 * 1024;
-    private static final int MAX_REQUEST_LINE = 4096;
-    private static final int MAX_REQUEST_HEADERS = 64 * 1024;
+    private static final String NO_MASKING = "Nats-No-Masking";
 
     private final BrokerEngine engine;
 
@@ -61,11 +62,11 @@ final class WebSocketListener {
         ChannelPipeline pipeline = channel.pipeline();
         TlsContexts tls = engine.webSocketTls();
         if (tls != null) {
-            pipeline.addFirst("tls", tls.handler(channel));
+            pipeline.addFirst("tls", tls.handler());
         }
-        pipeline.addLast("http", new HttpServerCodec(MAX_REQUEST_LINE, MAX_REQUEST_HEADERS, 8192));
+        pipeline.addLast("http", new HttpServerCodec(WebSocketUpgrade.MAX_REQUEST, WebSocketUpgrade.MAX_REQUEST, 8192));
         InetSocketAddress peer = (InetSocketAddress) channel.remoteAddress();
-        Upgrade upgrade = new Upgrade(lane, options, tls, peer.getAddress().getHostAddress(), peer.getPort());
+        Upgrade upgrade = new Upgrade(lane, options, tls, peer);
         pipeline.addLast("upgrade", upgrade);
         var _ = lane.loop.schedule(
                 () -> {
@@ -82,31 +83,25 @@ final class WebSocketListener {
         private final LoopLane lane;
         private final WebSocketOptions options;
         private final TlsContexts tls;
-        private final String host;
-        private final int port;
+        private final InetSocketAddress peer;
         private HttpRequest request;
+        private InetAddress client;
         private boolean done;
 
-        private Upgrade(LoopLane lane, WebSocketOptions options, TlsContexts tls, String host, int port) {
+        private Upgrade(LoopLane lane, WebSocketOptions options, TlsContexts tls, InetSocketAddress peer) {
             this.lane = lane;
             this.options = options;
             this.tls = tls;
-            this.host = host;
-            this.port = port;
+            this.peer = peer;
         }
 
         @Override
         protected void channelRead0(ChannelHandlerContext context, HttpObject message) {
-            if (message instanceof HttpRequest head) {
+            if (message instanceof HttpRequest head && !done) {
                 request = head;
-                if (head.decoderResult().isFailure()) {
-                    refuse(context, new WebSocketUpgrade.Refusal(HttpResponseStatus.BAD_REQUEST, "malformed request"));
-                    return;
-                }
-                WebSocketUpgrade.Refusal refusal = WebSocketUpgrade.check(head, options, tls != null);
+                WebSocketUpgrade.Refusal refusal = check();
                 if (refusal != null) {
                     refuse(context, refusal);
-                    return;
                 }
             }
             if (message instanceof LastHttpContent && !done) {
@@ -115,101 +110,114 @@ final class WebSocketListener {
             }
         }
 
+        private WebSocketUpgrade.Refusal check() {
+            WebSocketUpgrade.Refusal refusal = WebSocketUpgrade.check(request, options, tls != null);
+            if (refusal != null) {
+                return refusal;
+            }
+            client = options.trustedProxies()
+                    .client(peer.getAddress(), request.headers().getAll(WebSocketUpgrade.FORWARDED_FOR));
+            return client != null
+                    ? null
+                    : new WebSocketUpgrade.Refusal(
+                            HttpResponseStatus.BAD_REQUEST, "X-Forwarded-For of a trusted proxy is no IP address");
+        }
+
         private void refuse(ChannelHandlerContext context, WebSocketUpgrade.Refusal refusal) {
             done = true;
+            LOG.error("{} - websocket handshake error: {}", NetUtil.toSocketAddressString(peer), refusal.text());
             FullHttpResponse response = new DefaultFullHttpResponse(
                     HttpVersion.HTTP_1_1,
                     refusal.status(),
-                    Unpooled.copiedBuffer(refusal.text() + "\n", StandardCharsets.UTF_8));
+                    Unpooled.copiedBuffer(refusal.status().reasonPhrase() + "\n", StandardCharsets.UTF_8));
             response.headers()
                     .set("Sec-Websocket-Version", "13")
-                    .set(HttpHeaderNames.CONTENT_TYPE, "text/plain; charset=utf-8")
-                    .set(HttpHeaderNames.CONTENT_LENGTH, response.content().readableBytes())
-                    .set(HttpHeaderNames.CONNECTION, "close");
+                    .set("Content-Type", "text/plain; charset=utf-8")
+                    .set("Content-Length", response.content().readableBytes())
+                    .set("Connection", "close");
             context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
         }
 
         private void upgrade(ChannelHandlerContext context) {
             HttpHeaders headers = request.headers();
             boolean compressed = options.compression() && WebSocketUpgrade.offersCompression(headers);
+            boolean masked = !"true".equals(headers.get(NO_MASKING));
             FullHttpResponse response = new DefaultFullHttpResponse(
                     HttpVersion.HTTP_1_1, HttpResponseStatus.SWITCHING_PROTOCOLS, Unpooled.EMPTY_BUFFER);
             response.headers()
-                    .set(HttpHeaderNames.UPGRADE, "websocket")
-                    .set(HttpHeaderNames.CONNECTION, "Upgrade")
+                    .set("Upgrade", "websocket")
+                    .set("Connection", "Upgrade")
                     .set(
-                            HttpHeaderNames.SEC_WEBSOCKET_ACCEPT,
+                            "Sec-WebSocket-Accept",
                             WebSocketUpgrade.accept(headers.get(HttpHeaderNames.SEC_WEBSOCKET_KEY)));
             if (compressed) {
-                response.headers().set(HttpHeaderNames.SEC_WEBSOCKET_EXTENSIONS, DEFLATE_ANSWER);
+                response.headers().set("Sec-WebSocket-Extensions", DEFLATE_ANSWER);
+            }
+            if (!masked) {
+                response.headers().set(NO_MASKING, "true");
             }
             options.headers().forEach((name, value) -> response.headers().set(name, value));
             var _ = context.writeAndFlush(response);
-            begin(context.channel(), headers, compressed);
+            begin(context.channel(), headers, masked, compressed);
         }
 
-        private void begin(Channel channel, HttpHeaders headers, boolean compressed) {
+        private void begin(Channel channel, HttpHeaders headers, boolean masked, boolean compressed) {
             ChannelPipeline pipeline = channel.pipeline();
-            String forwarded = WebSocketUpgrade.forwardedFor(headers);
-            ConnectionInfo info = new ConnectionInfo(
-                    engine.nextId(),
-                    ConnectionKind.CLIENT,
-                    ConnectionType.WEBSOCKET,
-                    forwarded == null ? host : forwarded,
-                    port,
-                    engine.newNonce(),
-                    tls != null,
-                    null,
-                    null,
-                    List.of(),
-                    options.noAuthUser());
-            ClientConnection connection = new ClientConnection(engine, lane, channel, info);
+            ClientConnection connection = new ClientConnection(engine, lane, channel, describe(pipeline));
+            if (client.equals(peer.getAddress())) {
+                connection.setForwardedFor(WebSocketUpgrade.claimedAddress(headers));
+            }
             Map<String, String> cookies = WebSocketUpgrade.cookies(headers);
             connection.setCookies(new CookieCredentials(
                     cookie(cookies, options.jwtCookie()),
                     cookie(cookies, options.userCookie()),
                     cookie(cookies, options.passCookie()),
                     cookie(cookies, options.tokenCookie())));
-            pipeline.addLast(
-                    "login-guard",
-                    new LoginGuard(connection, BEFORE_LOGIN + engine.options().maxControlLine()));
-            addCodec(pipeline, compressed);
-            String agent = headers.get(HttpHeaderNames.USER_AGENT, "");
+            pipeline.addLast("ws-encoder", new WebSocket13FrameEncoder(false));
+            if (compressed) {
+                pipeline.addLast("ws-deflate", deflate().newExtensionEncoder());
+            }
+            boolean browser = headers.get(HttpHeaderNames.USER_AGENT, "").startsWith("Mozilla/");
             WebSocketFraming framing = new WebSocketFraming(
-                    connection, agent.startsWith("Mozilla/") ? WebSocketFraming.BROWSER_FRAME : MAX_FRAME);
+                    connection, browser ? WebSocketFraming.BROWSER_FRAME : MAX_FRAME, masked, compressed);
             pipeline.addLast("framing", framing);
             pipeline.addLast("client", new ClientInput(connection));
             connection.setFraming(framing);
+            // The scheduled time-out keeps this handler, and with it the request, for a while.
+            request = null;
             pipeline.remove(this);
-            // Last: what it has read beyond the request goes to the codec that stands behind it now.
-            pipeline.remove("http");
-            if (engine.admit(connection)) {
+            HttpServerCodec http = pipeline.get(HttpServerCodec.class);
+            http.removeOutboundHandler();
+            if (tls != null && !tls.isPinned(connection.info().peerCertificates())) {
+                engine.log(connection, "the client's certificate is not pinned: {}", "pinned_certs");
+                connection.close(ClosedReason.TLS_HANDSHAKE_FAILURE);
+            } else if (engine.admit(connection)) {
                 connection.session.start();
             }
+            // Last: what the codec has read beyond the request goes to the handlers that stand behind it now.
+            pipeline.remove(http);
         }
 
-        private void addCodec(ChannelPipeline pipeline, boolean compressed) {
-            // Before the decoder, which answers violations itself.
-            pipeline.addLast("ws-encoder", new WebSocket13FrameEncoder(false));
-            pipeline.addLast(
-                    "ws-decoder",
-                    new WebSocket13FrameDecoder(WebSocketDecoderConfig.newBuilder()
-                            .expectMaskedFrames(true)
-                            .allowMaskMismatch(false)
-                            .allowExtensions(compressed)
-                            .maxFramePayloadLength(MAX_FRAME)
-                            .closeOnProtocolViolation(true)
-                            .withUTF8Validator(false)
-                            .build()));
-            if (compressed) {
-                WebSocketServerExtension extension = deflate();
-                pipeline.addLast("ws-inflate", extension.newExtensionDecoder());
-                pipeline.addLast("ws-deflate", extension.newExtensionEncoder());
-            }
+        private ConnectionInfo describe(ChannelPipeline pipeline) {
+            ConnectionInfo info = new ConnectionInfo(
+                    engine.nextId(),
+                    ConnectionKind.CLIENT,
+                    ConnectionType.WEBSOCKET,
+                    client.getHostAddress(),
+                    peer.getPort(),
+                    engine.newNonce(),
+                    false,
+                    null,
+                    null,
+                    List.of(),
+                    options.noAuthUser());
+            return tls == null
+                    ? info
+                    : TlsStart.encrypted(
+                            info, pipeline.get(SslHandler.class).engine().getSession());
         }
 
-        private WebSocketServerExtension deflate() {
-            int maxMessage = (int) Math.min(8L * engine.options().maxPayload(), MAX_FRAME);
+        private static WebSocketServerExtension deflate() {
             WebSocketExtensionFilterProvider filters = new WebSocketExtensionFilterProvider() {
                 @Override
                 public WebSocketExtensionFilter encoderFilter() {
@@ -221,7 +229,7 @@ final class WebSocketListener {
                     return WebSocketExtensionFilter.NEVER_SKIP;
                 }
             };
-            return new PerMessageDeflateServerExtensionHandshaker(6, false, 15, true, true, 15, 8, filters, maxMessage)
+            return new PerMessageDeflateServerExtensionHandshaker(6, false, 15, true, true, 15, 8, filters, MAX_FRAME)
                     .handshakeExtension(new WebSocketExtensionData(
                             DEFLATE, Map.of("server_no_context_takeover", "", "client_no_context_takeover", "")));
         }

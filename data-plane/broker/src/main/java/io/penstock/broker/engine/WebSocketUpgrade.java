@@ -1,13 +1,14 @@
 package io.penstock.broker.engine;
 
+import io.netty.handler.codec.TooLongFrameException;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.NetUtil;
+import io.penstock.broker.WebOrigin;
 import io.penstock.broker.WebSocketOptions;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -19,6 +20,13 @@ import java.util.Map;
 
 /** The rules of a WebSocket upgrade request. Pure. */
 final class WebSocketUpgrade {
+    static final String FORWARDED_FOR = "X-Forwarded-For";
+
+    /** Bytes of the request line and all headers together. */
+    static final int MAX_REQUEST = (1 << 20) + 4096;
+
+    private static final Refusal TOO_LARGE = new Refusal(
+            HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE, "the request is larger than " + MAX_REQUEST + " bytes");
     private static final String MAGIC = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
     private static final int KEY_BYTES = 16;
 
@@ -29,15 +37,22 @@ final class WebSocketUpgrade {
 
     /** The refusal of a request, or null when it is good. */
     static Refusal check(HttpRequest request, WebSocketOptions options, boolean tls) {
+        if (request.decoderResult().isFailure()) {
+            return unreadable(request.decoderResult().cause());
+        }
+        if (size(request) > MAX_REQUEST) {
+            return TOO_LARGE;
+        }
         HttpHeaders headers = request.headers();
+        String path = request.uri().split("\\?", 2)[0];
+        if (path.endsWith("/mqtt") || path.endsWith("/leafnode")) {
+            return new Refusal(HttpResponseStatus.NOT_FOUND, "MQTT and leaf node connections are not available");
+        }
         if (!request.method().equals(HttpMethod.GET)) {
             return new Refusal(HttpResponseStatus.METHOD_NOT_ALLOWED, "request method must be GET");
         }
         if (isEmpty(headers.get(HttpHeaderNames.HOST))) {
             return bad("'Host' missing in request");
-        }
-        if (request.protocolVersion().compareTo(HttpVersion.HTTP_1_1) < 0) {
-            return bad("HTTP/1.1 or later is needed");
         }
         if (!contains(headers.getAll(HttpHeaderNames.UPGRADE), "websocket")) {
             return bad("invalid value for header 'Upgrade'");
@@ -45,20 +60,27 @@ final class WebSocketUpgrade {
         if (!contains(headers.getAll(HttpHeaderNames.CONNECTION), "upgrade")) {
             return bad("invalid value for header 'Connection'");
         }
-        if (!isKey(headers.get(HttpHeaderNames.SEC_WEBSOCKET_KEY))) {
-            return bad("invalid value for header 'Sec-Websocket-Key'");
+        String key = headers.get(HttpHeaderNames.SEC_WEBSOCKET_KEY);
+        if (!isKey(key)) {
+            return bad(isEmpty(key) ? "key missing" : "invalid websocket key");
         }
         if (!contains(headers.getAll(HttpHeaderNames.SEC_WEBSOCKET_VERSION), "13")) {
-            return bad("invalid value for header 'Sec-Websocket-Version'");
+            return bad("invalid version");
         }
-        if (!isOriginAllowed(headers, options, tls)) {
-            return new Refusal(HttpResponseStatus.FORBIDDEN, "origin not allowed");
+        String origin = originProblem(headers, options, tls);
+        return origin == null ? null : new Refusal(HttpResponseStatus.FORBIDDEN, "origin not allowed: " + origin);
+    }
+
+    private static Refusal unreadable(Throwable cause) {
+        return cause instanceof TooLongFrameException ? TOO_LARGE : bad("malformed request");
+    }
+
+    private static int size(HttpRequest request) {
+        int size = request.uri().length();
+        for (Map.Entry<String, String> header : request.headers()) {
+            size += header.getKey().length() + header.getValue().length() + ": \r\n".length();
         }
-        String path = request.uri().split("\\?", 2)[0];
-        if (path.endsWith("/mqtt") || path.endsWith("/leafnode")) {
-            return new Refusal(HttpResponseStatus.NOT_FOUND, "nothing is served at this path");
-        }
-        return null;
+        return size;
     }
 
     private static Refusal bad(String text) {
@@ -89,51 +111,26 @@ final class WebSocketUpgrade {
         }
     }
 
-    private static boolean isOriginAllowed(HttpHeaders headers, WebSocketOptions options, boolean tls) {
-        String origin = headers.get(HttpHeaderNames.ORIGIN);
-        if (origin == null || (!options.sameOrigin() && options.allowedOrigins().isEmpty())) {
-            return true;
+    /** Why a browser's page may not connect, or null when it may. */
+    private static String originProblem(HttpHeaders headers, WebSocketOptions options, boolean tls) {
+        String text = headers.get(HttpHeaderNames.ORIGIN);
+        if (isEmpty(text)) {
+            text = headers.get(HttpHeaderNames.SEC_WEBSOCKET_ORIGIN);
         }
-        String page = hostAndPort(origin);
+        if (isEmpty(text) || (!options.sameOrigin() && options.allowedOrigins().isEmpty())) {
+            return null;
+        }
+        WebOrigin page = WebOrigin.parse(text);
         if (page == null) {
-            return false;
+            return "not an absolute URL";
         }
-        if (options.sameOrigin()) {
-            String here = hostAndPort((tls ? "https://" : "http://") + headers.get(HttpHeaderNames.HOST));
-            if (!page.equals(here)) {
-                return false;
-            }
+        if (options.sameOrigin()
+                && !page.equals(WebOrigin.parse((tls ? "https://" : "http://") + headers.get(HttpHeaderNames.HOST)))) {
+            return "not same origin";
         }
-        return options.allowedOrigins().isEmpty()
-                || options.allowedOrigins().stream().anyMatch(allowed -> isSameOrigin(allowed, origin));
-    }
-
-    private static boolean isSameOrigin(String allowed, String origin) {
-        URI a = parse(allowed);
-        URI b = parse(origin);
-        return a != null
-                && b != null
-                && a.getScheme().equalsIgnoreCase(b.getScheme())
-                && hostAndPort(allowed).equals(hostAndPort(origin));
-    }
-
-    private static String hostAndPort(String url) {
-        URI uri = parse(url);
-        if (uri == null) {
-            return null;
-        }
-        int port = uri.getPort() >= 0 ? uri.getPort() : uri.getScheme().equalsIgnoreCase("https") ? 443 : 80;
-        return uri.getHost().toLowerCase(Locale.ROOT) + ":" + port;
-    }
-
-    private static URI parse(String url) {
-        try {
-            URI uri = URI.create(url);
-            return uri.getHost() == null || uri.getScheme() == null ? null : uri;
-        } catch (IllegalArgumentException _) {
-            // Such an origin matches nothing.
-            return null;
-        }
+        boolean listed = options.allowedOrigins().isEmpty()
+                || options.allowedOrigins().stream().map(WebOrigin::parse).anyMatch(page::equals);
+        return listed ? null : "not in the allowed list";
     }
 
     /** Value of {@code Sec-WebSocket-Accept}. */
@@ -159,7 +156,7 @@ final class WebSocketUpgrade {
         return false;
     }
 
-    /** Cookies by name, the first of a name. */
+    /** Cookies by name, the last of a name. */
     static Map<String, String> cookies(HttpHeaders headers) {
         Map<String, String> cookies = new HashMap<>();
         for (String value : headers.getAll(HttpHeaderNames.COOKIE)) {
@@ -168,7 +165,7 @@ final class WebSocketUpgrade {
                 if (equals > 0) {
                     String text = pair.substring(equals + 1).strip();
                     boolean quoted = text.length() >= 2 && text.startsWith("\"") && text.endsWith("\"");
-                    cookies.putIfAbsent(
+                    cookies.put(
                             pair.substring(0, equals).strip(), quoted ? text.substring(1, text.length() - 1) : text);
                 }
             }
@@ -176,15 +173,11 @@ final class WebSocketUpgrade {
         return cookies;
     }
 
-    /** The client's address a proxy reports, or null. */
-    static String forwardedFor(HttpHeaders headers) {
-        String value = headers.get("X-Forwarded-For");
-        if (value == null) {
-            return null;
-        }
-        String first = value.split(",", 2)[0].strip();
-        boolean address =
-                first.matches("[0-9.]{7,15}") || (first.contains(":") && first.matches("[0-9a-fA-F:.]{2,45}"));
-        return address ? first : null;
+    /** The address that the first forwarding header claims, for the log only; null when it is no single address. */
+    static String claimedAddress(HttpHeaders headers) {
+        String value = headers.get(FORWARDED_FOR, "");
+        return value.matches("[0-9a-fA-F:.]{2,45}") && NetUtil.createByteArrayFromIpAddressString(value) != null
+                ? value
+                : null;
     }
 }

@@ -4,6 +4,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.ssl.SslHandler;
 import io.penstock.broker.ClosedReason;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
@@ -13,6 +14,9 @@ import java.util.concurrent.atomic.AtomicLong;
 abstract class Wire {
     /** How long input is discarded after the last word, so that the other side can read it before a reset. */
     private static final long LINGER_MILLIS = 250;
+
+    /** The same when the server stops: the process does not wait long for clients that keep their half open. */
+    private static final long SHUTDOWN_LINGER_MILLIS = 10;
 
     private static final long CLOSE_TIMEOUT_MILLIS = 2000;
 
@@ -223,16 +227,21 @@ abstract class Wire {
         }
         outbound.flushAll();
         writeFarewell(reason);
-        channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener((ChannelFutureListener) done -> linger());
+        channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener((ChannelFutureListener) done -> linger(reason));
         var _ = lane.loop.schedule(this::closeChannel, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Closes our half first and reads on for a moment: unread input would make the system drop our last word. */
-    private void linger() {
+    private void linger(ClosedReason reason) {
+        long millis = reason == ClosedReason.SERVER_SHUTDOWN ? SHUTDOWN_LINGER_MILLIS : LINGER_MILLIS;
         holds.clear();
+        if (isEncrypted() && channel.pipeline().get("tls") instanceof SslHandler tls) {
+            // The close below then waits for the peer's close_notify.
+            tls.setCloseNotifyReadTimeoutMillis(millis);
+        }
         if (!isEncrypted() && channel instanceof DuplexChannel duplex && channel.isActive()) {
             var _ = duplex.shutdownOutput();
-            var _ = lane.loop.schedule(this::closeChannel, LINGER_MILLIS, TimeUnit.MILLISECONDS);
+            var _ = lane.loop.schedule(this::closeChannel, millis, TimeUnit.MILLISECONDS);
         } else {
             closeChannel();
         }

@@ -72,6 +72,10 @@ abstract class WireInput extends ChannelInboundHandlerAdapter {
         System.arraycopy(bytes, from, deferred, before, to - from);
     }
 
+    final boolean hasDeferred() {
+        return deferred.length > 0;
+    }
+
     /** What waited until now; empty when there is nothing to read on with. */
     final byte[] takeDeferred() {
         byte[] bytes = deferred;

@@ -33,11 +33,12 @@ class CertificateNamesTest {
     }
 
     @Test
-    void subjectMatchesInAnyOrderAndSpelling() throws Exception {
+    void subjectMatchesInAnyOrderWithExactValues() throws Exception {
         X509Certificate certificate = certificate("CN=derek, OU=nats, O=Synadia", null);
 
         assertThat(match(certificate, "O=Synadia, OU=nats, CN=derek")).isEqualTo("O=Synadia, OU=nats, CN=derek");
-        assertThat(match(certificate, "cn=Derek, ou=NATS, o=synadia")).isEqualTo("cn=Derek, ou=NATS, o=synadia");
+        assertThat(match(certificate, "cn=derek, ou=nats, o=Synadia")).isEqualTo("cn=derek, ou=nats, o=Synadia");
+        assertThat(match(certificate, "CN=Derek, OU=nats, O=Synadia")).isNull();
         assertThat(match(certificate, "CN=derek, OU=nats, O=Other")).isNull();
         assertThat(match(certificate, "")).isNull();
     }

@@ -3,6 +3,7 @@ package io.penstock.broker.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.ConnectionType;
+import io.penstock.broker.TrustedProxies;
 import io.penstock.broker.UserLimits;
 import io.penstock.broker.WebSocketOptions;
 import io.penstock.broker.permission.Permissions;
@@ -47,7 +48,8 @@ class WebSocketTest {
                 Map.of("X-Served-By", "us"),
                 null,
                 null,
-                null);
+                null,
+                TrustedProxies.NONE);
     }
 
     private static int port(TestingServer server) {
@@ -107,7 +109,7 @@ class WebSocketTest {
             Reader reader = new Reader();
             WebSocket socket = connect(server, reader, "X-Forwarded-For", "10.1.2.3, 10.0.0.1");
             reader.await("INFO {");
-            assertThat(reader.text()).contains("\"port\":" + port(server), "\"client_ip\":\"10.1.2.3\"");
+            assertThat(reader.text()).contains("\"port\":" + port(server), "\"client_ip\":\"127.0.0.1\"");
             send(socket, "CONNECT {\"verbose\":false}\r\nSUB a 1\r\nPU");
             socket.sendText("B a 5\r\nhel", false).get(60, TimeUnit.SECONDS);
             socket.sendText("lo\r\nPING\r\n", true).get(60, TimeUnit.SECONDS);
@@ -245,9 +247,9 @@ class WebSocketTest {
                 Socket socket = new Socket(InetAddress.getLoopbackAddress(), port(server));
                 RawClient client = new RawClient(socket, false)) {
             upgrade(client, "");
-            // One frame of 32 MiB that would have to be gathered whole.
+            // The start of one frame of 32 MiB, which is judged without being gathered.
             client.send(new byte[] {(byte) 0x82, (byte) 0xff, 0, 0, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0});
-            client.send(new byte[80 * 1024]);
+            client.send("CONNECT " + "x".repeat(80 * 1024));
             assertThat(client.untilClosed()).contains("-ERR 'maximum control line exceeded'");
         }
     }

@@ -214,7 +214,12 @@ final class ClusterReader extends BlockReader {
     private void routes(ConfigValue value) throws ConfigException {
         for (ConfigValue item : Values.items("routes", value)) {
             try {
-                draft.routes.add(RouteAddress.parse(Values.text(item)));
+                RouteAddress route = RouteAddress.parse(Values.text(item));
+                if (draft.routes.contains(route)) {
+                    problems.warn(item.position(), "Duplicate route entry detected: " + route.hostPort());
+                } else {
+                    draft.routes.add(route);
+                }
             } catch (IllegalArgumentException e) {
                 throw new ConfigException(item.position(), e.getMessage());
             }

@@ -18,6 +18,10 @@ public final class ConfigException extends Exception {
         this(List.of(new ConfigProblem(position, message)));
     }
 
+    static ConfigException syntax(Position position, String message) {
+        return new ConfigException(List.of(ConfigProblem.syntax(position, message)));
+    }
+
     /** Something is missing because of a problem that is reported already. */
     static ConfigException alreadyReported() {
         return new ConfigException(List.of());

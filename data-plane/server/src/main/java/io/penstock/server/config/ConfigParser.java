@@ -110,7 +110,7 @@ public final class ConfigParser {
             cursor.next();
             cursor.skipSpaceAndComments();
             if (!cursor.atEnd()) {
-                throw new ConfigException(position, "Unexpected '}': no map is open here");
+                throw ConfigException.syntax(position, "Unexpected '}': no map is open here");
             }
         }
 

@@ -9,8 +9,9 @@ import java.util.function.UnaryOperator;
  * A configuration that can be run.
  *
  * @param warnings what the user should know of, in the order of the file
+ * @param suspect whether one of the warnings is about a likely mistake, which fails {@code -t}
  */
-public record Configuration(ServerOptions options, List<ConfigProblem> warnings) {
+public record Configuration(ServerOptions options, List<ConfigProblem> warnings, boolean suspect) {
     public Configuration {
         warnings = List.copyOf(warnings);
     }
@@ -38,6 +39,6 @@ public record Configuration(ServerOptions options, List<ConfigProblem> warnings)
         flags.applyTo(draft);
         OptionsValidator.check(draft, problems);
         problems.throwIfAny();
-        return new Configuration(draft.build(), problems.warnings());
+        return new Configuration(draft.build(), problems.warnings(), problems.isSuspect());
     }
 }

@@ -57,7 +57,7 @@ final class Cursor {
     }
 
     ConfigException error(String message) {
-        return new ConfigException(position(), message);
+        return ConfigException.syntax(position(), message);
     }
 
     /** Spaces and tabs. */

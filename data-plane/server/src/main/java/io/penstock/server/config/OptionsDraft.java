@@ -35,10 +35,13 @@ final class OptionsDraft {
     String clientAdvertise;
     TlsOptions tls;
     boolean mapTlsCertificates;
+    boolean mapWebSocketCertificates;
     boolean allowNonTls;
     WebSocketOptions webSocket;
 
-    int maxConnections;
+    /** 0 admits nobody, and a negative number everybody. */
+    int maxConnections = 65_536;
+
     int maxSubscriptions;
     int maxSubscriptionTokens;
     int maxControlLine;
@@ -145,7 +148,7 @@ final class OptionsDraft {
                 .metadata(metadata)
                 .headers(!noHeaders)
                 .noFastProducerStall(noStall)
-                .maxConnections(orDefault(maxConnections, 65_536))
+                .maxConnections(maxConnections)
                 .maxSubscriptions(Math.max(maxSubscriptions, 0))
                 .maxSubscriptionTokens(maxSubscriptionTokens)
                 .maxControlLine(orDefault(maxControlLine, 4_096))
@@ -172,7 +175,8 @@ final class OptionsDraft {
                 users == null ? defaultPermissions : null,
                 defaultPermissions,
                 authTimeout,
-                mapTlsCertificates);
+                mapTlsCertificates,
+                mapWebSocketCertificates);
         return new AuthConfig(
                 authorization, accounts, mappings, noAuthUser, systemAccount, noSystemAccount, operator());
     }

@@ -59,7 +59,7 @@ final class OptionsReader extends BlockReader {
             }
             case "allow_non_tls" -> options.allowNonTls = Values.flag(value);
             case "cluster" -> ClusterReader.read(value, options, problems);
-            case "websocket", "ws" -> options.webSocket = WebSocketReader.read(value, problems);
+            case "websocket", "ws" -> WebSocketReader.read(value, options, problems);
             case "http" -> {
                 Values.HostPort listen = Values.listen(value);
                 options.httpHost = listen.host();
@@ -82,10 +82,7 @@ final class OptionsReader extends BlockReader {
 
     private boolean limits(String key, ConfigValue value) throws ConfigException {
         switch (key) {
-            case "max_connections", "max_conn" -> {
-                int most = Values.small(key, value);
-                options.maxConnections = most == 0 ? -1 : most;
-            }
+            case "max_connections", "max_conn" -> options.maxConnections = Values.small(key, value);
             case "max_subscriptions", "max_subs" -> options.maxSubscriptions = Values.small(key, value);
             case "max_sub_tokens", "max_subscription_tokens" -> {
                 int tokens = Values.small(key, value);
@@ -99,7 +96,7 @@ final class OptionsReader extends BlockReader {
             case "max_payload" -> {
                 options.maxPayload = Values.small(key, value);
                 if (options.maxPayload > SUSPICIOUS_PAYLOAD) {
-                    problems.warn(
+                    problems.advise(
                             value.position(),
                             "Maximum payloads over 8.00 MB are generally discouraged and could lead to poor performance");
                 }

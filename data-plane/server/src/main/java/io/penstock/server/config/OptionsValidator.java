@@ -24,6 +24,13 @@ final class OptionsValidator {
         validator.noAuthUser();
         validator.trust();
         validator.cluster();
+        validator.monitoring();
+    }
+
+    private void monitoring() {
+        if (options.httpsPort != 0 && options.tls == null) {
+            problems.error("TLS cert and key required for HTTPS: the https port uses the tls block");
+        }
     }
 
     private void cluster() {

@@ -11,6 +11,7 @@ final class Problems {
     private final List<ConfigProblem> warnings = new ArrayList<>();
     private final Set<Position> variables;
     private final IdentityHashMap<Object, Position> places = new IdentityHashMap<>();
+    private boolean suspect;
 
     /**
      * @param variables positions of keys that are only there for a variable to refer to
@@ -41,8 +42,19 @@ final class Problems {
         errors.addAll(exception.problems());
     }
 
+    /** A likely mistake: the server starts, but {@code -t} fails. */
     void warn(Position position, String message) {
+        suspect = true;
+        advise(position, message);
+    }
+
+    /** Something that the user should know of, and that does not fail {@code -t}. */
+    void advise(Position position, String message) {
         warnings.add(new ConfigProblem(position, message));
+    }
+
+    boolean isSuspect() {
+        return suspect;
     }
 
     /** A key nobody knows: an error, unless it only serves as a variable. */
@@ -65,7 +77,7 @@ final class Problems {
 
     /** A setting that is accepted, so that files written for others work, but does nothing. */
     void ignored(String key, ConfigValue value, String why) {
-        warn(value.position(), "\"" + key + "\" is ignored: " + why);
+        advise(value.position(), "\"" + key + "\" is ignored: " + why);
     }
 
     List<ConfigProblem> errors() {

@@ -149,7 +149,7 @@ final class ScalarReader {
         } catch (DateTimeParseException e) {
             throw new ConfigException(position, "expected Zulu formatted DateTime, but got '" + word + "'");
         }
-        throw new ConfigException(position, "All ISO8601 dates must be in full Zulu form, not '" + word + "'");
+        throw ConfigException.syntax(position, "All ISO8601 dates must be in full Zulu form, not '" + word + "'");
     }
 
     private static ConfigValue whole(String word, Position position) throws ConfigException {

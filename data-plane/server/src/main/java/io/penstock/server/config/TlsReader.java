@@ -1,6 +1,9 @@
 package io.penstock.server.config;
 
 import io.penstock.broker.TlsOptions;
+import io.penstock.broker.tls.CertifiedKey;
+import io.penstock.broker.tls.CipherSuites;
+import io.penstock.broker.tls.PemFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,14 +21,12 @@ final class TlsReader extends BlockReader {
     private static final String CONTEXT = "error parsing tls config, ";
     private static final String TLS_1_2 = "TLSv1.2";
     private static final String TLS_1_3 = "TLSv1.3";
-    private static final Set<String> CURVES = Set.of(
-            "x25519",
-            "curvep256",
-            "curvep384",
-            "curvep521",
-            "x25519mlkem768",
-            "secp256r1mlkem768",
-            "secp384r1mlkem1024");
+
+    /** Names in a file, and the runtime's names for them. */
+    private static final Map<String, String> CURVES =
+            Map.of("x25519", "x25519", "curvep256", "secp256r1", "curvep384", "secp384r1", "curvep521", "secp521r1");
+
+    private static final Set<String> POST_QUANTUM = Set.of("x25519mlkem768", "secp256r1mlkem768", "secp384r1mlkem1024");
 
     private final List<TlsOptions.Certificate> pairs = new ArrayList<>();
     private Path certificate;
@@ -35,6 +36,9 @@ final class TlsReader extends BlockReader {
     private boolean verifyOptional;
     private boolean map;
     private final List<String> cipherSuites = new ArrayList<>();
+    private ConfigValue cipherSetting;
+    private boolean allowInsecureCiphers;
+    private final List<String> curves = new ArrayList<>();
     private String minimumVersion = TLS_1_2;
     private Duration timeout = TlsOptions.DEFAULT_TIMEOUT;
     private long rateLimit;
@@ -107,7 +111,7 @@ final class TlsReader extends BlockReader {
             case "timeout" -> timeout = Values.seconds("tls config", value);
             case "min_version" -> minimumVersion = version(value);
             case "handshake_first", "first", "immediate" -> handshakeFirst(key, value);
-            case "cipher_suites" -> cipherSuites.addAll(cipherSuites(value));
+            case "cipher_suites" -> cipherSuites(value);
             case "curve_preferences" -> curves(value);
             case "connection_rate_limit" -> rateLimit = Values.whole(value);
             case "pinned_certs" -> pinned(value);
@@ -120,9 +124,10 @@ final class TlsReader extends BlockReader {
 
     private boolean unusual(String key, ConfigValue value) throws ConfigException {
         switch (key) {
-            case "insecure", "allow_insecure_cipher_suites" -> {
+            case "allow_insecure_cipher_suites" -> allowInsecureCiphers = Values.flag(value);
+            case "insecure" -> {
                 if (Values.flag(value)) {
-                    problems.ignored(key, value, "this listener never uses insecure settings");
+                    problems.ignored(key, value, "certificates of other servers are always verified");
                 }
             }
             case "verify_cert_and_check_known_urls" -> {
@@ -214,17 +219,34 @@ final class TlsReader extends BlockReader {
         }
     }
 
-    private static List<String> cipherSuites(ConfigValue value) throws ConfigException {
+    private void cipherSuites(ConfigValue value) throws ConfigException {
         List<String> names = Values.texts(value);
         if (names.isEmpty()) {
             throw new ConfigException(value.position(), CONTEXT + "'cipher_suites' cannot be empty");
         }
         for (String name : names) {
-            if (!name.startsWith("TLS_")) {
+            if (!CipherSuites.isInsecure(name) && !CipherSuites.isAvailable(name)) {
                 throw new ConfigException(value.position(), "unrecognized cipher " + name);
             }
         }
-        return names;
+        cipherSuites.addAll(names);
+        cipherSetting = value;
+    }
+
+    private void checkCipherSuites() throws ConfigException {
+        List<String> insecure =
+                cipherSuites.stream().filter(CipherSuites::isInsecure).toList();
+        if (!insecure.isEmpty() && !allowInsecureCiphers) {
+            throw new ConfigException(
+                    cipherSetting.position(),
+                    "insecure cipher suites configured without 'allow_insecure_cipher_suites' option set: "
+                            + String.join(", ", insecure));
+        }
+        for (String name : insecure) {
+            if (!CipherSuites.isAvailable(name)) {
+                problems.ignored(name, cipherSetting, "the Java runtime has disabled this cipher suite");
+            }
+        }
     }
 
     private void curves(ConfigValue value) throws ConfigException {
@@ -233,11 +255,18 @@ final class TlsReader extends BlockReader {
             throw new ConfigException(value.position(), CONTEXT + "'curve_preferences' cannot be empty");
         }
         for (String name : names) {
-            if (!CURVES.contains(name.toLowerCase(Locale.ROOT))) {
+            String lower = name.toLowerCase(Locale.ROOT);
+            if (CURVES.containsKey(lower)) {
+                curves.add(CURVES.get(lower));
+            } else if (POST_QUANTUM.contains(lower)) {
+                problems.ignored(name, value, "the Java runtime has no post-quantum key exchange");
+            } else {
                 throw new ConfigException(value.position(), "unrecognized curve preference " + name);
             }
         }
-        problems.ignored("curve_preferences", value, "the runtime's own order is used");
+        if (curves.isEmpty()) {
+            problems.unavailable("curve_preferences", value, "post-quantum key exchange alone is");
+        }
     }
 
     private void pinned(ConfigValue value) throws ConfigException {
@@ -273,13 +302,8 @@ final class TlsReader extends BlockReader {
         if (pairs.isEmpty()) {
             throw new ConfigException(position, CONTEXT + "a listener needs 'cert_file' and 'key_file'");
         }
-        for (TlsOptions.Certificate pair : pairs) {
-            requireFile(position, pair.certFile(), "X509 certificate/key pair");
-            requireFile(position, pair.keyFile(), "X509 certificate/key pair");
-        }
-        if (caFile != null) {
-            requireFile(position, caFile, "root CA certificates");
-        }
+        checkCipherSuites();
+        checkFiles(position);
         return new TlsOptions(
                 pairs,
                 caFile,
@@ -291,13 +315,38 @@ final class TlsReader extends BlockReader {
                 pinned,
                 first,
                 fallback,
-                rateLimit);
+                rateLimit,
+                curves);
     }
 
-    private void requireFile(Position position, Path file, String what) {
+    /** Reads the files as a start does, so that {@code -t} and a reload find the same faults. */
+    private void checkFiles(Position position) {
+        String what = "X509 certificate/key pair";
+        for (TlsOptions.Certificate pair : pairs) {
+            boolean chain = requireFile(position, pair.certFile(), what);
+            if (requireFile(position, pair.keyFile(), what) && chain) {
+                parse(position, what, () -> CertifiedKey.read(pair));
+            }
+        }
+        if (caFile != null && requireFile(position, caFile, "root CA certificates")) {
+            parse(position, "root CA certificates", () -> PemFiles.authorities(caFile));
+        }
+    }
+
+    private void parse(Position position, String what, Runnable reading) {
+        try {
+            reading.run();
+        } catch (IllegalArgumentException e) {
+            problems.error(position, "error parsing " + what + ": " + e.getMessage());
+        }
+    }
+
+    private boolean requireFile(Position position, Path file, String what) {
         if (!Files.isReadable(file)) {
             String reason = Files.exists(file) ? "permission denied" : "no such file or directory";
             problems.error(position, "error parsing " + what + ": open " + file + ": " + reason);
+            return false;
         }
+        return true;
     }
 }

@@ -1,6 +1,8 @@
 package io.penstock.server.config;
 
 import io.penstock.broker.TlsOptions;
+import io.penstock.broker.TrustedProxies;
+import io.penstock.broker.WebOrigin;
 import io.penstock.broker.WebSocketOptions;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -12,17 +14,8 @@ import java.util.Set;
 /** Reads a {@code websocket} block. */
 final class WebSocketReader extends BlockReader {
     /** Headers of the upgrade response that are not the user's to set. */
-    private static final Set<String> RESERVED_HEADERS = Set.of(
-            "host",
-            "content-length",
-            "connection",
-            "upgrade",
-            "nats-no-masking",
-            "sec-websocket-accept",
-            "sec-websocket-extensions",
-            "sec-websocket-protocol",
-            "sec-websocket-key",
-            "sec-websocket-version");
+    private static final Set<String> RESERVED_HEADERS =
+            Set.of("host", "content-length", "connection", "upgrade", "nats-no-masking");
 
     private String host = ServerOptions.DEFAULT_HOST;
     private int port;
@@ -41,16 +34,19 @@ final class WebSocketReader extends BlockReader {
     private String noAuthUser;
     private final Map<String, String> headers = new LinkedHashMap<>();
     private Duration pingInterval;
+    private TrustedProxies trustedProxies = TrustedProxies.NONE;
+    private boolean mapToUser;
 
     private WebSocketReader(Problems problems) {
         super(problems);
     }
 
-    /** The listener, or null when the block names no port: then there is none. */
-    static WebSocketOptions read(ConfigValue value, Problems problems) throws ConfigException {
+    /** A block that names no port opens no listener. */
+    static void read(ConfigValue value, OptionsDraft options, Problems problems) throws ConfigException {
         WebSocketReader reader = new WebSocketReader(problems);
         reader.readAll(Values.block("websocket", value));
-        return reader.build(value.position());
+        options.webSocket = reader.build(value.position());
+        options.mapWebSocketCertificates = options.webSocket != null && reader.mapToUser;
     }
 
     @Override
@@ -68,7 +64,7 @@ final class WebSocketReader extends BlockReader {
             case "no_tls" -> noTls = Values.flag(value);
             case "same_origin" -> sameOrigin = Values.flag(value);
             case "allowed_origins", "allowed_origin", "allow_origins", "allow_origin", "origins", "origin" ->
-                allowedOrigins = Values.texts(value);
+                allowedOrigins = origins(value);
             case "handshake_timeout" -> handshakeTimeout = Values.seconds("handshake timeout", value);
             case "compress", "compression" -> compression = Values.flag(value);
             case "ping_interval" -> pingInterval = Values.duration(key, value, problems);
@@ -89,6 +85,7 @@ final class WebSocketReader extends BlockReader {
             case "token_cookie" -> tokenCookie = Values.text(value);
             case "no_auth_user" -> noAuthUser = Values.text(value);
             case "headers" -> headers(value);
+            case "trusted_proxies" -> trustedProxies = proxies(value);
             default -> {
                 return false;
             }
@@ -96,10 +93,35 @@ final class WebSocketReader extends BlockReader {
         return true;
     }
 
+    private static List<String> origins(ConfigValue value) throws ConfigException {
+        List<String> origins = Values.texts(value);
+        for (String origin : origins) {
+            WebOrigin parsed = WebOrigin.parse(origin);
+            if (parsed == null || !parsed.scheme().matches("https?")) {
+                throw new ConfigException(
+                        value.position(),
+                        "unable to parse allowed origin \"" + origin
+                                + "\": allowed origins must be absolute URLs with http or https scheme");
+            }
+        }
+        return origins;
+    }
+
+    private static TrustedProxies proxies(ConfigValue value) throws ConfigException {
+        try {
+            return new TrustedProxies(Values.texts(value).stream()
+                    .map(TrustedProxies.Network::parse)
+                    .toList());
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(value.position(), "trusted_proxies: " + e.getMessage());
+        }
+    }
+
     private void headers(ConfigValue value) throws ConfigException {
         for (Map.Entry<String, ConfigValue> entry :
                 Values.block("headers", value).entries().entrySet()) {
-            if (RESERVED_HEADERS.contains(entry.getKey().toLowerCase(Locale.ROOT))) {
+            String name = entry.getKey().toLowerCase(Locale.ROOT);
+            if (RESERVED_HEADERS.contains(name) || name.startsWith("sec-websocket-")) {
                 problems.error(
                         entry.getValue().position(),
                         "websocket: invalid header \"" + entry.getKey() + "\" not allowed");
@@ -120,7 +142,7 @@ final class WebSocketReader extends BlockReader {
                 host,
                 port == ServerOptions.RANDOM_PORT ? 0 : port,
                 advertise,
-                noTls ? null : tls,
+                tls,
                 sameOrigin,
                 allowedOrigins,
                 handshakeTimeout,
@@ -132,15 +154,14 @@ final class WebSocketReader extends BlockReader {
                 headers,
                 noAuthUser,
                 pingInterval,
-                authTimeout);
+                authTimeout,
+                trustedProxies);
     }
 
     private void tls(ConfigValue value) throws ConfigException {
         TlsReader.Tls read = TlsReader.read(value, problems);
         tls = read.options();
-        if (read.mapToUser()) {
-            problems.unavailable("verify_and_map", value, "users named by certificates of WebSocket clients are");
-        }
+        mapToUser = read.mapToUser();
     }
 
     /** {@code websocket.authorization}. */

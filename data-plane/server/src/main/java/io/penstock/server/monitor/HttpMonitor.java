@@ -1,15 +1,18 @@
 package io.penstock.server.monitor;
 
 import io.netty.handler.codec.http.QueryStringDecoder;
+import io.netty.handler.ssl.SslHandler;
 import io.penstock.server.json.Json;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
+import io.vertx.core.net.impl.VertxConnection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -46,7 +49,19 @@ public final class HttpMonitor {
 
     /** Opens a listener; the result knows its port. */
     public Future<HttpServer> listen(HttpServerOptions options) {
-        return vertx.createHttpServer(options).requestHandler(this::handle).listen();
+        HttpServer server = vertx.createHttpServer(options).requestHandler(this::handle);
+        if (options.isSsl()) {
+            server.connectionHandler(HttpMonitor::answerCloseNotify);
+        }
+        return server.listen();
+    }
+
+    // Under TLS 1.3 the engine does not answer close_notify by itself, and some clients wait for the answer.
+    private static void answerCloseNotify(HttpConnection connection) {
+        if (connection instanceof VertxConnection open) {
+            SslHandler tls = open.channelHandlerContext().pipeline().get(SslHandler.class);
+            tls.sslCloseFuture().addListener(ignored -> connection.close());
+        }
     }
 
     /** Questions so far by path. */
@@ -111,6 +126,14 @@ public final class HttpMonitor {
                     yield Answer.json(health.code(), Json.compact(health.body()));
                 }
                 case "metrics" -> new Answer(200, Metrics.CONTENT_TYPE, false, Metrics.of(source));
+                case "ipqueuesz" -> {
+                    count("/ipqueuesz");
+                    yield Answer.json(200, Json.pretty(new Diagnostics(source).queues(query)));
+                }
+                case "stacksz" -> {
+                    count("/stacksz");
+                    yield Answer.text(200, ThreadStacks.text());
+                }
                 default -> page(name, query);
             };
         } catch (PageException e) {

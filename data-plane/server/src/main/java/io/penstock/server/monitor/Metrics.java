@@ -23,8 +23,9 @@ final class Metrics {
         Metrics metrics = new Metrics(source);
         metrics.server();
         metrics.accounts();
-        if (source.jetStream() != null) {
-            metrics.jetStream(source.jetStream());
+        JetStreamSource jetStream = source.jetStream();
+        if (jetStream != null) {
+            metrics.jetStream(jetStream);
         }
         metrics.runtime();
         return metrics.out.append("# EOF\n").toString();
@@ -162,7 +163,7 @@ final class Metrics {
         counter("penstock_repair_repaired", "Streams fetched from another replica.", figures.repaired());
         counter("penstock_repair_undecided", "Times replicas differed without a majority.", figures.undecided());
         counter("penstock_repair_unmendable", "Damaged streams without a sound replica.", figures.unmendable());
-        counter("penstock_repair_lost_messages", "Unreadable messages left behind by a move.", figures.lost());
+        counter("penstock_repair_lost_messages", "Messages that no replica could read.", figures.lost());
         counter(
                 "penstock_scrub_runs",
                 "Times all files were read and verified.",

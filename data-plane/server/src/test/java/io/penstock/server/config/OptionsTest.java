@@ -55,7 +55,7 @@ class OptionsTest {
         assertThat(broker.maxPayload()).isEqualTo(2 << 20);
         assertThat(broker.maxPending()).isEqualTo(128L << 20);
         assertThat(broker.maxControlLine()).isEqualTo(8192);
-        assertThat(broker.maxConnections()).isEqualTo(-1);
+        assertThat(broker.maxConnections()).isZero();
         assertThat(broker.maxSubscriptions()).isEqualTo(5);
         assertThat(broker.pingInterval()).isEqualTo(Duration.ofSeconds(30));
         assertThat(broker.pingMax()).isEqualTo(3);

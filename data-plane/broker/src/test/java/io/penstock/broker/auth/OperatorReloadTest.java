@@ -1,0 +1,107 @@
+package io.penstock.broker.auth;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.penstock.broker.resolver.ResolverConfig;
+import io.penstock.broker.testing.TestingBroker;
+import io.penstock.broker.testing.TestingOperator;
+import io.penstock.broker.testing.TestingWire;
+import io.penstock.claims.AccountClaims;
+import io.penstock.claims.KeyType;
+import io.penstock.claims.NKeyPair;
+import io.penstock.claims.UserLimits;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Settings of operator mode that a reload puts into force. */
+class OperatorReloadTest {
+    private static final String REFUSED = "-ERR 'Authorization Violation'";
+
+    private final TestingOperator operator = new TestingOperator();
+    private final String operatorJwt = operator.operatorJwt();
+    private final NKeyPair account = TestingOperator.pair(KeyType.ACCOUNT);
+    private final NKeyPair user = TestingOperator.pair(KeyType.USER);
+    private final Map<String, String> system = Map.of(operator.system.publicKey(), jwt(operator.system, "SYS"));
+    private final Map<String, String> both =
+            Map.of(operator.system.publicKey(), jwt(operator.system, "SYS"), account.publicKey(), jwt(account, "A"));
+
+    private String jwt(NKeyPair of, String name) {
+        return operator.sign(AccountClaims.builder(of.publicKey(), name).build());
+    }
+
+    private AuthConfig config(ResolverConfig resolver, Map<String, String> preload, String... pinned) {
+        OperatorConfig trust =
+                new OperatorConfig(List.of(operatorJwt), List.of(), resolver, preload, List.of(pinned), null);
+        return new AuthConfig(AuthorizationConfig.NONE, List.of(), List.of(), null, null, false, trust);
+    }
+
+    private static ResolverConfig folder(Path path) {
+        return new ResolverConfig(
+                ResolverConfig.Kind.FULL,
+                path,
+                null,
+                false,
+                false,
+                ResolverConfig.DEFAULT_INTERVAL,
+                Duration.ZERO,
+                0,
+                ResolverConfig.DEFAULT_TIMEOUT);
+    }
+
+    private TestingWire dial(TestingBroker broker) throws Exception {
+        return TestingOperator.dial(
+                broker.port(), TestingOperator.user(user, account, null, UserLimits.UNLIMITED), user);
+    }
+
+    private void assertLocksOut(AuthConfig next) throws Exception {
+        try (TestingBroker broker = TestingBroker.start(config(ResolverConfig.memory(), both));
+                TestingWire before = dial(broker)) {
+            before.flush();
+
+            broker.access().reload(next);
+
+            try (TestingWire after = dial(broker)) {
+                assertThat(after.next()).isEqualTo(REFUSED);
+            }
+            String last = before.next();
+            assertThat(last == null || (last.equals(REFUSED) && before.isClosed()))
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void pinningOtherAccountsLocksAnAccountOut() throws Exception {
+        assertLocksOut(config(ResolverConfig.memory(), both, operator.system.publicKey()));
+    }
+
+    @Test
+    void removingAPreloadedAccountLocksItOut() throws Exception {
+        assertLocksOut(config(ResolverConfig.memory(), system));
+    }
+
+    @Test
+    void takesAnotherFolderAndReadsItAgain(@TempDir Path directory) throws Exception {
+        Path second = Files.createDirectory(directory.resolve("second"));
+        Path file = Files.writeString(second.resolve(account.publicKey() + ".jwt"), jwt(account, "A"));
+        try (TestingBroker broker = TestingBroker.start(config(folder(directory.resolve("first")), system))) {
+            broker.access().reload(config(folder(second), system));
+            try (TestingWire admitted = dial(broker)) {
+                admitted.flush();
+            }
+
+            Files.writeString(file, jwt(account, "edited"));
+            broker.access().reload(config(folder(second), system));
+
+            assertThat(broker.broker().accounts().find(account.publicKey()).publicName())
+                    .isEqualTo("edited");
+            assertThatThrownBy(() -> broker.access().reload(config(ResolverConfig.memory(), system)))
+                    .hasMessageContaining("AccountResolver");
+        }
+    }
+}

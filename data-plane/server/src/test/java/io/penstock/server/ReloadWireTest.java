@@ -1,0 +1,123 @@
+package io.penstock.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What a reload puts into force, on this server and on nats-server. */
+@Tag("wire")
+class ReloadWireTest {
+    private static final String RELOADED = "Reloaded server configuration";
+    private static final String CREATE = "$JS.API.STREAM.CREATE.";
+
+    @TempDir
+    private Path directory;
+
+    private String jetStream(String settings) {
+        return "jetstream { store_dir: \"" + directory.resolve("store") + "\", " + settings + " }\n";
+    }
+
+    private static String request(TestingNode node, String credentials, String subject, String body)
+            throws IOException {
+        try (TestingNode.Client client = node.connect(credentials)) {
+            return client.request(subject, body);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void raisesStorageLimitsAndChangesOthers(TestingProgram program) throws Exception {
+        String file = "{\"name\":\"F\",\"max_bytes\":20000000}";
+        String memory = "{\"name\":\"M\",\"max_bytes\":20000000,\"storage\":\"memory\"}";
+        String login = ",\"user\":\"u\",\"pass\":\"p\"";
+        String raised = jetStream("max_mem: 100MB, max_file: 100MB, limits { max_ack_pending: 10 }")
+                + "authorization { user: u, password: p, timeout: 60 }\n";
+        try (TestingNode node =
+                program.start(directory, jetStream("max_mem: 10MB, max_file: 10MB") + "system_account: \"$SYS\"")) {
+            assertThat(request(node, "", CREATE + "F", file)).contains("10047");
+            assertThat(request(node, "", CREATE + "M", memory)).contains("10028");
+
+            assertThat(TestingProgram.reload(node, directory, raised)).contains(RELOADED);
+
+            assertThat(request(node, login, CREATE + "F", file)).doesNotContain("error");
+            assertThat(request(node, login, CREATE + "M", memory)).doesNotContain("error");
+            assertThat(
+                            request(
+                                    node,
+                                    login,
+                                    "$JS.API.CONSUMER.CREATE.F.c",
+                                    "{\"stream_name\":\"F\",\"config\":{\"name\":\"c\",\"ack_policy\":\"explicit\",\"max_ack_pending\":11}}"))
+                    .contains("10121");
+            try (TestingNode.Client anonymous = node.connect("")) {
+                assertThat(anonymous.await("-ERR")).isEqualTo("-ERR 'Authorization Violation'");
+            }
+            assertThat(TestingProgram.reload(node, directory, raised.replace("max_file: 100MB", "max_file: 50MB")))
+                    .contains("config reload not supported for decreasing jetstream max memory and store");
+        }
+    }
+
+    @Test
+    void turnsJetStreamOnAndOffAndKeepsItsStreams() throws Exception {
+        String on = jetStream("max_file: 10MB");
+        try (TestingNode node = TestingProgram.OURS.start(directory, "")) {
+            Path notAFolder = Files.writeString(directory.resolve("file"), "");
+            assertThat(TestingProgram.reload(node, directory, "jetstream { store_dir: \"" + notAFolder + "\" }"))
+                    .contains("Failed to reload", "storage directory is not a directory");
+
+            assertThat(TestingProgram.reload(node, directory, on)).contains(RELOADED);
+            awaitAnswer(node, CREATE + "S", "{\"name\":\"S\",\"subjects\":[\"s\"]}", "\"created\"");
+            assertThat(request(node, "", "s", "one")).contains("\"seq\":1");
+
+            assertThat(TestingProgram.reload(node, directory, "")).contains(RELOADED);
+            assertThat(request(node, "", "s", "lost")).startsWith("NATS/1.0 503");
+            assertThat(request(node, "", "$JS.API.INFO", "")).startsWith("NATS/1.0 503");
+
+            assertThat(TestingProgram.reload(node, directory, on)).contains(RELOADED);
+            awaitAnswer(node, "$JS.API.STREAM.INFO.S", "", "\"messages\":1");
+            assertThat(request(node, "", "s", "two")).contains("\"seq\":2");
+        }
+    }
+
+    @Test
+    void turnsJetStreamOnInACluster() throws Exception {
+        String member =
+                "server_name: %s\nhttp: \"127.0.0.1:-1\"\ncluster { name: c, listen: \"127.0.0.1:-1\", routes: [%s] }\n";
+        Path first = directory.resolve("one");
+        Path second = directory.resolve("two");
+        String store = "jetstream { store_dir: \"%s\" }";
+        try (TestingNode one = TestingProgram.OURS.start(first, member.formatted("one", ""))) {
+            String route = "\"nats://127.0.0.1:" + one.port("cluster") + "\"";
+            try (TestingNode two = TestingProgram.OURS.start(second, member.formatted("two", route))) {
+                two.awaitLog("Node one is connected");
+                String back = "\"nats://127.0.0.1:" + two.port("cluster") + "\"";
+
+                assertThat(TestingProgram.reload(one, first, member.formatted("one", back) + store.formatted(first)))
+                        .contains(RELOADED);
+                assertThat(TestingProgram.reload(two, second, member.formatted("two", route) + store.formatted(second)))
+                        .contains(RELOADED);
+
+                Awaitility.await()
+                        .atMost(Duration.ofSeconds(90))
+                        .untilAsserted(
+                                () -> assertThat(two.get("healthz").body()).contains("\"ok\""));
+                awaitAnswer(two, CREATE + "S", "{\"name\":\"S\",\"num_replicas\":2}", "\"created\"");
+            }
+        }
+    }
+
+    private static void awaitAnswer(TestingNode node, String subject, String body, String part) {
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(90))
+                .untilAsserted(
+                        () -> assertThat(request(node, "", subject, body)).contains(part));
+    }
+}

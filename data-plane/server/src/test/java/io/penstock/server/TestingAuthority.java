@@ -1,0 +1,107 @@
+package io.penstock.server;
+
+import io.penstock.broker.TlsOptions;
+import io.penstock.broker.tls.Authorities;
+import io.penstock.broker.tls.PemFiles;
+import io.penstock.broker.tls.TlsEndpoint;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+
+/** Makes keys and certificates with the openssl command, as operators do. */
+final class TestingAuthority {
+    static final String EC = "ecparam -name prime256v1 -genkey";
+    static final String LOCAL = "subjectAltName=DNS:localhost,IP:127.0.0.1";
+
+    private final Path directory;
+    private final Issued root;
+    private int count;
+
+    /** A certificate and its key. */
+    record Issued(Path certificate, Path key) {
+        /** The settings of a {@code tls} block that shows it. */
+        String settings() {
+            return "cert_file: \"" + certificate + "\", key_file: \"" + key + "\"";
+        }
+
+        X509Certificate parsed() {
+            return PemFiles.authorities(certificate).getFirst();
+        }
+    }
+
+    TestingAuthority(Path directory) throws IOException, InterruptedException {
+        this.directory = Files.createDirectories(directory);
+        this.root = issue((Issued) null, EC, "/CN=" + directory.getFileName(), "basicConstraints=critical,CA:TRUE");
+    }
+
+    /** The setting of a {@code tls} block that trusts this authority. */
+    String trusted() {
+        return "ca_file: \"" + root.certificate() + "\"";
+    }
+
+    Issued issue(String keyCommand, String subject, String... extensions) throws IOException, InterruptedException {
+        return issue(root, keyCommand, subject, extensions);
+    }
+
+    /** @param issuer null for a self-signed certificate */
+    Issued issue(Issued issuer, String keyCommand, String subject, String... extensions)
+            throws IOException, InterruptedException {
+        count++;
+        Issued issued = new Issued(directory.resolve(count + ".pem"), directory.resolve(count + ".key"));
+        Files.writeString(issued.key(), openssl(List.of(keyCommand.split(" ", -1))));
+        List<String> request = new ArrayList<>(List.of("req", "-x509", "-config", "/dev/null", "-days", "2", "-utf8"));
+        request.addAll(List.of("-key", issued.key().toString(), "-subj", subject));
+        if (issuer != null) {
+            request.addAll(List.of(
+                    "-CA",
+                    issuer.certificate().toString(),
+                    "-CAkey",
+                    issuer.key().toString()));
+        }
+        request.addAll(List.of("-addext", "subjectKeyIdentifier=hash"));
+        for (String extension : extensions) {
+            request.addAll(List.of("-addext", extension));
+        }
+        Files.writeString(issued.certificate(), openssl(request));
+        return issued;
+    }
+
+    private String openssl(List<String> arguments) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of("openssl"));
+        command.addAll(arguments);
+        Path errors = directory.resolve("openssl.log");
+        Process process =
+                new ProcessBuilder(command).redirectError(errors.toFile()).start();
+        String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        if (process.waitFor() != 0) {
+            throw new IOException(command + ": " + Files.readString(errors));
+        }
+        return out;
+    }
+
+    /** A client that trusts this authority by the runtime's own rules, and shows {@code own} unless it is null. */
+    SSLContext client(Issued own) throws GeneralSecurityException, IOException {
+        KeyStore trusted = KeyStore.getInstance("PKCS12");
+        trusted.load(null, null);
+        trusted.setCertificateEntry("root", root.parsed());
+        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(trusted);
+        KeyManager[] keys = own == null
+                ? null
+                : new KeyManager[] {
+                    new TlsEndpoint(TlsOptions.of(own.certificate(), own.key()), Authorities.none()).keys()
+                };
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(keys, trust.getTrustManagers(), null);
+        return context;
+    }
+}

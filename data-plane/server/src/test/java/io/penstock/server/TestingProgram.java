@@ -1,0 +1,63 @@
+package io.penstock.server;
+
+import io.penstock.testkit.Programs;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.awaitility.Awaitility;
+
+/** The two servers on which a test proves the same behaviour. */
+enum TestingProgram {
+    OURS,
+    REFERENCE;
+
+    /** What every configuration begins with. */
+    private static final String COMMON = "listen: \"127.0.0.1:-1\"\n";
+
+    /** Starts the server with this configuration, and waits until it listens. */
+    TestingNode start(Path directory, String configuration) throws IOException {
+        String file = write(directory, configuration).toString();
+        TestingNode node = this == OURS
+                ? TestingNode.start(directory, "-c", file)
+                : TestingNode.start(Programs.reference(), directory, "-c", file);
+        node.ports();
+        return node;
+    }
+
+    /** Runs {@code -t}; both outputs are in {@code errors}. */
+    TestingNode.Outcome check(Path directory, String configuration) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(
+                this == OURS
+                        ? TestingNode.program()
+                        : List.of(Programs.reference().toString()));
+        Path file = Files.writeString(directory.resolve("check.conf"), configuration);
+        command.addAll(List.of("-t", "-c", file.toString()));
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        return new TestingNode.Outcome(process.waitFor(), "", said);
+    }
+
+    /** Replaces the configuration of a node that runs in this directory; the result is what the reload logged. */
+    static String reload(TestingNode node, Path directory, String configuration)
+            throws IOException, InterruptedException {
+        write(directory, configuration);
+        int before = node.log().length();
+        node.signal("HUP");
+        Awaitility.await()
+                .atMost(Duration.ofSeconds(90))
+                .pollInterval(Duration.ofMillis(20))
+                .until(() -> {
+                    String logged = node.log().substring(before);
+                    return logged.contains("Reloaded server configuration") || logged.contains("Failed to reload");
+                });
+        return node.log().substring(before);
+    }
+
+    private static Path write(Path directory, String configuration) throws IOException {
+        return Files.writeString(Files.createDirectories(directory).resolve("server.conf"), COMMON + configuration);
+    }
+}
