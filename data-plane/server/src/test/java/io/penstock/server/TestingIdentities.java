@@ -59,11 +59,15 @@ final class TestingIdentities {
     }
 
     /** The JWT of the account with JetStream, which no node knows until it is pushed. */
-    String accountJwt() {
+    String accountJwt(String... tags) {
         AccountLimits limits =
                 AccountLimits.UNLIMITED.withJetStream(new JetStreamClaimLimits(-1, -1, -1, -1, -1, -1, -1, false));
         return sign(
-                AccountClaims.builder(account.publicKey(), "A").limits(limits).build(), operator);
+                AccountClaims.builder(account.publicKey(), "A")
+                        .limits(limits)
+                        .tags(List.of(tags))
+                        .build(),
+                operator);
     }
 
     /** The part of a node's file that makes it a node of this operator. */

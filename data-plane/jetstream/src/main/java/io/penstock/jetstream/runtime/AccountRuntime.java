@@ -69,7 +69,7 @@ public final class AccountRuntime {
         this.name = name;
         this.ledger = new Ledger();
         BatchLimits bounds = host.options().batches();
-        this.batches = new BatchRoom(host.batches(), bounds.total(), bounds.maxAccountBytes());
+        this.batches = new BatchRoom(host.batches(), bounds.maxAccountBytes());
         this.queue =
                 new ApiQueue(host.options().requestQueueLimit(), host.options().infoQueueLimit());
     }
@@ -93,7 +93,6 @@ public final class AccountRuntime {
             CLUSTER_REQUESTS.forEach(pattern -> subscribe(pattern, this::request));
         } else {
             subscribe("$JS.API.>", this::request);
-            subscribe("$JS.ACK.>", this::ack);
             subscribe("$JS.FC.>", this::flowControl);
         }
         String domain = host.options().domain();

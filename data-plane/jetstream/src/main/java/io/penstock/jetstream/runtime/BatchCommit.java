@@ -115,7 +115,7 @@ final class BatchCommit implements Incoming {
         }
         drop();
         switch (result) {
-            case BatchResult taken -> stream.committed(this, taken);
+            case BatchResult taken -> stream.replies().committed(this, taken);
             case StreamSet.Refused refused -> stream.refuse(reply, refused.error());
             case null, default -> stream.refuse(reply, JsError.STREAM_INVALID.of());
         }

@@ -5,20 +5,21 @@ final class BatchRoom {
     /** That of the node; null for that one itself. */
     private final BatchRoom node;
 
-    private final int maxOpen;
     private final long maxBytes;
     private int open;
     private long bytes;
 
-    BatchRoom(BatchRoom node, int maxOpen, long maxBytes) {
+    /** Open fast batches; the other fields are of atomic ones. */
+    private int fast;
+
+    BatchRoom(BatchRoom node, long maxBytes) {
         this.node = node;
-        this.maxOpen = maxOpen;
         this.maxBytes = maxBytes;
     }
 
-    /** Whether there may be one more batch. */
-    boolean admitsBatch() {
-        return open < maxOpen && (node == null || node.admitsBatch());
+    /** The number of batches is checked against the limits in force, so {@code unusedMaxOpen} has no effect. */
+    BatchRoom(BatchRoom node, int unusedMaxOpen, long maxBytes) {
+        this(node, maxBytes);
     }
 
     void opened() {
@@ -49,6 +50,17 @@ final class BatchRoom {
 
     void give(long size) {
         take(-size);
+    }
+
+    void countFast(int change) {
+        fast += change;
+        if (node != null) {
+            node.countFast(change);
+        }
+    }
+
+    int fast() {
+        return fast;
     }
 
     int open() {

@@ -32,6 +32,7 @@ public final class ConsumerRuntime {
     private final AccountRuntime account;
     private final ConsumerOps ops = new ConsumerOps();
     private final RedeliveryQueue redeliveries = new RedeliveryQueue();
+    private final Interest acks;
     private final String subjectNames;
 
     private ConsumerState live;
@@ -57,6 +58,7 @@ public final class ConsumerRuntime {
         this.engine = engine;
         this.stream = stream;
         this.account = stream.account();
+        this.acks = new Interest(account);
         this.live = ahead(engine, committed);
         this.undelivered = new PendingCount(stream.machine().store());
         this.timers = new ConsumerTimers(this, engine.loop());
@@ -72,6 +74,7 @@ public final class ConsumerRuntime {
             return;
         }
         started = true;
+        acks.only(AckInterest.of(account, this));
         timers.used();
         pace.begin(config().replayPolicy(), stream.machine().store().state().lastSequence());
         if (config().deliverSubject().isEmpty()) {
@@ -89,6 +92,7 @@ public final class ConsumerRuntime {
             return;
         }
         started = false;
+        acks.none();
         if (pulls != null) {
             pulls.close(reason);
             pulls = null;
@@ -337,7 +341,7 @@ public final class ConsumerRuntime {
             return;
         }
         timers.used();
-        if (config().ackPolicy() != AckPolicy.NONE && ack.streamSequence() > live.deliveredStream()) {
+        if (ack.streamSequence() > live.deliveredStream()) {
             // Delivered by a life of this server that did not get to write it down: it will be delivered again.
             // An answer would promise that it is not.
             return;
@@ -366,9 +370,6 @@ public final class ConsumerRuntime {
 
     private void ack(AckSubject ack) {
         long sequence = ack.streamSequence();
-        if (config().ackPolicy() == AckPolicy.NONE) {
-            return;
-        }
         PendingSet.Entry entry = live.pending().get(sequence);
         if (entry != null) {
             AckSampler.report(engine, account, streamName(), live, entry);

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** What a stream listens to. Owned by the loop. */
+/** What a stream or a consumer listens to. Owned by the loop. */
 final class Interest {
     private final AccountRuntime account;
     private final Map<String, InternalSubscription> subscriptions = new TreeMap<>();

@@ -55,17 +55,20 @@ final class OpenBatches {
 
     private final StreamRuntime stream;
     private final GroupLoop loop;
-    private final BatchLimits limits;
 
     /** By id, the one that has rested longest first. */
     private final LinkedHashMap<String, Batch> open = new LinkedHashMap<>();
 
     private GroupLoop.Timer timer;
 
-    OpenBatches(StreamRuntime stream, GroupLoop loop, BatchLimits limits) {
+    OpenBatches(StreamRuntime stream, GroupLoop loop) {
         this.stream = stream;
         this.loop = loop;
-        this.limits = limits;
+    }
+
+    /** A reload may change them. */
+    private BatchLimits limits() {
+        return stream.engine().options().batches();
     }
 
     /** Takes a message of a batch. */
@@ -133,11 +136,12 @@ final class OpenBatches {
     /** What stands against a new batch. */
     private ApiError begins(BatchPart part) {
         if (part.sequence() != 1) {
-            return stored(part) > limits.maxMessages()
-                    ? JsError.ATOMIC_PUBLISH_TOO_LARGE_BATCH.of(limits.maxMessages())
+            return stored(part) > limits().maxMessages()
+                    ? JsError.ATOMIC_PUBLISH_TOO_LARGE_BATCH.of(limits().maxMessages())
                     : JsError.ATOMIC_PUBLISH_INCOMPLETE_BATCH.of();
         }
-        boolean admitted = open.size() < limits.perStream() && room().admitsBatch();
+        boolean admitted = open.size() < limits().perStream()
+                && stream.account().host().batches().open() < limits().total();
         return admitted ? null : JsError.ATOMIC_PUBLISH_TOO_MANY_INFLIGHT.of();
     }
 
@@ -157,14 +161,14 @@ final class OpenBatches {
         if (part.sequence() != batch.messages.size() + 1L || stored(part) == 0) {
             return new Refusal(JsError.ATOMIC_PUBLISH_INCOMPLETE_BATCH.of(), Reason.INCOMPLETE);
         }
-        if (stored(part) > limits.maxMessages()) {
-            return new Refusal(JsError.ATOMIC_PUBLISH_TOO_LARGE_BATCH.of(limits.maxMessages()), Reason.LARGE);
+        if (stored(part) > limits().maxMessages()) {
+            return new Refusal(JsError.ATOMIC_PUBLISH_TOO_LARGE_BATCH.of(limits().maxMessages()), Reason.LARGE);
         }
         if (part.commit() == Commit.END_OF_BATCH) {
             return null;
         }
-        if (batch.bytes + command.cost() > limits.maxBytes()) {
-            return new Refusal(JsError.ATOMIC_PUBLISH_TOO_LARGE_BATCH.of(limits.maxBytes()), Reason.LARGE);
+        if (batch.bytes + command.cost() > limits().maxBytes()) {
+            return new Refusal(JsError.ATOMIC_PUBLISH_TOO_LARGE_BATCH.of(limits().maxBytes()), Reason.LARGE);
         }
         return room().admits(command.cost())
                 ? null
@@ -209,7 +213,7 @@ final class OpenBatches {
 
     private void watch() {
         if (timer == null && !open.isEmpty()) {
-            long due = open.firstEntry().getValue().touched + limits.timeoutNanos();
+            long due = open.firstEntry().getValue().touched + limits().timeoutNanos();
             timer = loop.schedule(Math.max(1, due - loop.steady()), this::rested);
         }
     }
@@ -217,7 +221,7 @@ final class OpenBatches {
     private void rested() {
         timer = null;
         long now = loop.steady();
-        while (!open.isEmpty() && open.firstEntry().getValue().touched + limits.timeoutNanos() <= now) {
+        while (!open.isEmpty() && open.firstEntry().getValue().touched + limits().timeoutNanos() <= now) {
             Batch batch = open.pollFirstEntry().getValue();
             end(batch);
             advise(batch, Reason.TIMEOUT);

@@ -35,9 +35,9 @@ final class PubAcks {
         return out;
     }
 
-    /** A batch was stored whole; {@code sequence} is that of its last message. */
-    byte[] committed(long sequence, String id, int count) {
-        byte[] open = accepted(sequence, false);
+    /** A batch has ended; {@code sequence} is that of its last message. */
+    byte[] committed(long sequence, boolean duplicate, String id, long count) {
+        byte[] open = accepted(sequence, duplicate);
         byte[] tail = (",\"batch\":" + new String(JetStreamJson.write(id), StandardCharsets.UTF_8) + ",\"count\":"
                         + count + "}")
                 .getBytes(StandardCharsets.UTF_8);

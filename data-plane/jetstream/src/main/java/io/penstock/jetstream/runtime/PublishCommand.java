@@ -24,8 +24,11 @@ final class PublishCommand implements Incoming {
     private final int headersOffset;
     private final int payloadOffset;
 
-    /** The batch it belongs to, or null. */
+    /** The atomic batch it belongs to, or null. */
     private final BatchPart batch;
+
+    /** The fast batch it belongs to, or null. */
+    private final FastBatchPart fast;
 
     /** Owned by the loop, as {@link #early}. */
     private boolean met;
@@ -40,7 +43,8 @@ final class PublishCommand implements Incoming {
         this.record = record;
         this.headersOffset = headersOffset;
         this.payloadOffset = payloadOffset;
-        this.batch = payloadOffset == headersOffset
+        this.fast = FastBatchPart.of(reply, record, headersOffset, payloadOffset - headersOffset);
+        this.batch = payloadOffset == headersOffset || fast != null
                 ? null
                 : BatchPart.of(record, headersOffset, payloadOffset - headersOffset);
     }
@@ -107,6 +111,11 @@ final class PublishCommand implements Incoming {
         return batch;
     }
 
+    /** The fast batch it belongs to, or null. */
+    FastBatchPart fast() {
+        return fast;
+    }
+
     /** On the loop. */
     @Override
     public void run() {
@@ -122,7 +131,7 @@ final class PublishCommand implements Incoming {
         }
         drop();
         switch (result) {
-            case PublishResult published -> stream.published(this, published);
+            case PublishResult published -> stream.replies().published(this, published);
             case StreamSet.Refused refused -> stream.refuse(reply, refused.error());
             case null, default -> stream.refuse(reply, JsError.STREAM_INVALID.of());
         }

@@ -3,10 +3,10 @@ package io.penstock.jetstream.runtime;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.InternalClient.InternalHandler;
 import io.penstock.jetstream.state.BatchRecord;
-import io.penstock.jetstream.state.BatchResult;
 import io.penstock.jetstream.state.ByteReader;
 import io.penstock.jetstream.state.ByteWriter;
 import io.penstock.jetstream.state.ConsumerState;
+import io.penstock.jetstream.state.FastBatchRecord;
 import io.penstock.jetstream.state.Headers;
 import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.PublishResult;
@@ -16,7 +16,6 @@ import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerConfig;
-import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -30,19 +29,15 @@ import java.util.concurrent.CompletableFuture;
  * loop, but for {@link #receive}.
  */
 public final class StreamRuntime implements StreamEvents {
-    private static final byte[] TOO_MANY = Headers.status("429 Too Many Requests", "");
-
-    private static final byte[] NOT_TAKEN = Headers.status("503", "");
-
     private final Engine engine;
     private final AccountRuntime account;
     private final StreamMachine machine;
     private final TreeMap<String, ConsumerRuntime> consumers = new TreeMap<>();
     private final Interest interest;
     private final Ingest ingest;
-    private final PubAcks pubAcks;
+    private final PublishReplies replies;
     private final PublishResult direct = new PublishResult();
-    private final Republisher republisher;
+    private final FastBatches fastBatches;
     private final OpenBatches batches;
     private final long since;
 
@@ -83,13 +78,13 @@ public final class StreamRuntime implements StreamEvents {
         this.machine = machine;
         this.since = engine.loop().steady();
         this.interest = new Interest(account);
-        this.pubAcks = new PubAcks(machine.config().name(), engine.options().domain());
+        this.replies = new PublishReplies(account, machine, engine.options().domain());
         this.ingest = new Ingest(
                 engine.options().ingestMessages(),
                 engine.options().ingestBytes(),
                 account.ledger().waiting(machine.config().storage()));
-        this.republisher = new Republisher(account, machine);
-        this.batches = new OpenBatches(this, engine.loop(), engine.options().batches());
+        this.fastBatches = new FastBatches(this, engine.loop());
+        this.batches = new OpenBatches(this, engine.loop());
         this.expiry = new ExpiryTimer(engine, machine);
         held = machine.phase() == Phase.FENCED;
         machine.listen(this);
@@ -147,7 +142,6 @@ public final class StreamRuntime implements StreamEvents {
             // On a node alone the account hears these for all its streams.
             String token = Subjects.fromUtf8(name());
             wanted.put("$JS.API.CONSUMER.MSG.NEXT." + token + ".*", account::request);
-            wanted.put("$JS.ACK." + token + ".>", account::ack);
             wanted.put("$JS.FC." + token + ".>", account::flowControl);
         }
         interest.only(wanted);
@@ -194,6 +188,7 @@ public final class StreamRuntime implements StreamEvents {
         interest.none();
         consumers.values().forEach(c -> c.stop(reason));
         batches.clear();
+        fastBatches.clear();
         expiry.stop();
     }
 
@@ -276,6 +271,7 @@ public final class StreamRuntime implements StreamEvents {
         changed();
         consumers.values().forEach(c -> c.stop("Leadership Change"));
         batches.clear();
+        fastBatches.clear();
         expiry.stop();
         endArrival();
         interest.only(publishers(subjects));
@@ -307,7 +303,7 @@ public final class StreamRuntime implements StreamEvents {
     void takePassedOn(PublishCommand command) {
         command.met();
         if (!ingest.admit(command.cost())) {
-            overloaded(command.reply());
+            replies.overloaded(command.reply());
         } else if (Interest.covers(machine.config().subjects(), command.subject())) {
             publish(command);
         } else {
@@ -335,18 +331,15 @@ public final class StreamRuntime implements StreamEvents {
 
     /** Takes a message; on the publisher's event loop. */
     private void receive(InboundMessage message) {
+        if (message.isHidden()) {
+            return;
+        }
         PublishCommand command = PublishCommand.of(this, message);
         if (ingest.admit(command.cost())) {
             engine.loop().execute(command);
         } else {
             String reply = message.reply();
-            engine.loop().execute(() -> overloaded(reply));
-        }
-    }
-
-    private void overloaded(String reply) {
-        if (reply != null && !machine.config().noAck()) {
-            account.send(reply, null, TOO_MANY, pubAcks.refused(JsError.STREAM_TOO_MANY_REQUESTS.of()));
+            engine.loop().execute(() -> replies.overloaded(reply));
         }
     }
 
@@ -366,6 +359,10 @@ public final class StreamRuntime implements StreamEvents {
         }
         if (command.batch() != null) {
             batches.take(command);
+            return;
+        }
+        if (command.fast() != null) {
+            fastBatches.take(command);
             return;
         }
         ApiError refused = Resources.checkPublish(this, command.cost());
@@ -417,44 +414,30 @@ public final class StreamRuntime implements StreamEvents {
         }
     }
 
-    void committed(BatchCommit batch, BatchResult result) {
-        if (result.error() != null) {
-            refuse(batch.reply(), result.error());
-            return;
-        }
-        if (batch.reply() != null && !machine.config().noAck()) {
-            byte[] ack = pubAcks.committed(result.sequence(), batch.id(), batch.count());
-            account.send(batch.reply(), null, Headers.NONE, ack);
-        }
-        if (machine.config().republish() != null) {
-            republisher.republish(batch, result);
-        }
-    }
-
-    void published(PublishCommand command, PublishResult result) {
-        if (result.error != null) {
-            refuse(command.reply(), result.error);
-            return;
-        }
-        if (command.reply() != null && !machine.config().noAck()) {
-            account.send(command.reply(), null, Headers.NONE, pubAcks.accepted(result.sequence, result.duplicate));
-        }
-        if (result.stored && machine.config().republish() != null) {
-            republisher.republish(command, result);
+    /** Takes the next messages of a fast batch. */
+    void store(FastBatchWrite write) {
+        if (left) {
+            write.drop();
+        } else if (held) {
+            park(write);
+        } else if (machine.isVolatile()) {
+            write.applied(FastBatchRecord.apply(machine, nextDirectTime(), write.record()));
+        } else {
+            engine.propose(write);
         }
     }
 
     /** What the publisher would have been told had nobody been there: it may try again at once. */
     void notTaken(String reply) {
-        if (reply != null && !machine.config().noAck()) {
-            account.send(reply, null, NOT_TAKEN, Headers.NONE);
-        }
+        replies.notTaken(reply);
     }
 
     void refuse(String reply, ApiError error) {
-        if (reply != null && !machine.config().noAck()) {
-            account.send(reply, null, Headers.NONE, pubAcks.refused(error));
-        }
+        replies.refuse(reply, error);
+    }
+
+    PublishReplies replies() {
+        return replies;
     }
 
     // --- events of the machine ------------------------------------------------------------------------------------
@@ -529,7 +512,10 @@ public final class StreamRuntime implements StreamEvents {
     @Override
     public void reconfigured() {
         changed();
-        republisher.configure();
+        replies.reconfigured();
+        if (!machine.config().allowBatched()) {
+            fastBatches.clear();
+        }
         if (!machine.config().allowAtomic()) {
             batches.clear();
         }
