@@ -67,7 +67,7 @@ async function read<T>(answer: APIResponse): Promise<T> {
   return JSON.parse(text) as T;
 }
 
-async function tenant(browser: Browser, name: string): Promise<Tenant> {
+export async function tenant(browser: Browser, name: string): Promise<Tenant> {
   const context = await browser.newContext({ viewport: { width: 1440, height: 900 } });
   context.setDefaultTimeout(60_000);
   const page = await context.newPage();

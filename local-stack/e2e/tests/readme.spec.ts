@@ -1,0 +1,88 @@
+import { expect, test } from '@playwright/test';
+import { node, up } from '../support/stack.ts';
+import { type Tenant, tenant } from '../support/tenants.ts';
+
+test.describe.configure({ mode: 'serial' });
+
+interface Info {
+  config: { num_replicas: number };
+  state: { messages: number };
+  cluster: { leader: string; replicas: { name: string }[] };
+}
+
+let newcomer: Tenant;
+
+async function info(stream: string): Promise<Info> {
+  return JSON.parse(await newcomer.must('stream', 'info', stream, '--json')) as Info;
+}
+
+test.beforeAll(async ({ browser }) => {
+  newcomer = await tenant(browser, 'newcomer');
+});
+
+test.afterAll(async () => {
+  await newcomer.context.close();
+  up();
+});
+
+test('the stream of the README has a replica in each zone, and its command can be repeated', async () => {
+  await newcomer.must('stream', 'add', 'ORDERS', '--subjects', 'orders.>', '--defaults');
+  await newcomer.must('stream', 'add', 'ORDERS', '--subjects', 'orders.>', '--defaults');
+  const { config, cluster } = await info('ORDERS');
+  expect(config.num_replicas).toBe(3);
+  expect([cluster.leader, ...cluster.replicas.map((replica) => replica.name)].sort()).toEqual([
+    'node-a',
+    'node-b',
+    'node-c',
+  ]);
+});
+
+test('one replica stays possible on purpose', async () => {
+  await newcomer.must(
+    'stream',
+    'add',
+    'CACHE',
+    '--subjects',
+    'cache.>',
+    '--metadata',
+    'penstock.single_replica=true',
+    '--defaults',
+  );
+  expect((await info('CACHE')).config.num_replicas).toBe(1);
+  await newcomer.must('stream', 'rm', 'CACHE', '--force');
+});
+
+test('what the client did is in the audit log', async () => {
+  const page = await newcomer.goto('/audit');
+  await expect(page.getByRole('row', { name: 'Stream CACHE deleted' })).toContainText('tests');
+});
+
+test('a protected stream cannot be deleted with the CLI', async () => {
+  await newcomer.call('POST', `/accounts/${newcomer.account}/streams`, {
+    name: 'KEPT',
+    subjects: ['kept'],
+    deletion_protection: true,
+  });
+  expect((await newcomer.nats('stream', 'rm', 'KEPT', '--force')).output).toContain('deletion protection');
+  expect((await info('KEPT')).config.num_replicas).toBe(3);
+});
+
+test('the CLI lists the connections of the account and runs its benchmarks', async () => {
+  const connections = await newcomer.must('account', 'report', 'connections', '--json');
+  expect(connections).toContain('NATS CLI');
+  expect(connections).not.toContain('control-plane');
+  await newcomer.must('bench', 'js', 'pub', 'async', 'b', '--create', '--msgs', '1000', '--no-progress');
+  await newcomer.must('bench', 'js', 'pub', 'fast', 'b', '--msgs', '1000', '--no-progress');
+  expect((await info('benchstream')).state.messages).toBe(2000);
+});
+
+test('publishing goes on when the leader is killed', async () => {
+  // The tests connect to node-a, so another node leads before it is killed.
+  if ((await info('ORDERS')).cluster.leader !== 'node-b') {
+    await newcomer.must('stream', 'cluster', 'step-down', 'ORDERS', '--preferred', 'node-b');
+  }
+  await newcomer.store('orders.eu.new', 'before');
+  node('kill', 'node-b');
+  await newcomer.store('orders.eu.new', 'after');
+  await expect(async () => expect((await info('ORDERS')).state.messages).toBe(2)).toPass({ timeout: 90_000 });
+});
