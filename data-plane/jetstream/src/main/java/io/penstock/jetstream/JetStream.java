@@ -2,6 +2,7 @@ package io.penstock.jetstream;
 
 import io.penstock.broker.internal.AccountListener;
 import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.internal.InternalSubscription;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.consensus.CheckpointPolicy;
 import io.penstock.consensus.RaftEngine;
@@ -48,6 +49,9 @@ public final class JetStream implements AutoCloseable {
     private final PlacementGroups groups;
     private final ClusterMember member;
     private Scrubber scrubber;
+
+    /** Hears the system account; null in a cluster. */
+    private volatile InternalSubscription purges;
 
     private JetStream(JetStreamOptions options, ClusterJoin join) {
         this.options = options;
@@ -191,7 +195,7 @@ public final class JetStream implements AutoCloseable {
 
     /** Answers the system account's requests on a server outside a cluster. */
     public void serveSystem(InternalClient system) {
-        new AccountPurge(host, storage.parts, system).serve();
+        purges = new AccountPurge(host, storage.parts, system).serve();
     }
 
     public JetStreamOptions options() {
@@ -261,6 +265,9 @@ public final class JetStream implements AutoCloseable {
     @Override
     public void close() {
         scrubber.close();
+        if (purges != null) {
+            purges.close();
+        }
         ask(
                 () -> {
                     if (member != null) {

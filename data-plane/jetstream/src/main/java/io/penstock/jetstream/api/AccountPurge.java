@@ -2,6 +2,7 @@ package io.penstock.jetstream.api;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.internal.InternalSubscription;
 import io.penstock.jetstream.runtime.AccountRuntime;
 import io.penstock.jetstream.runtime.Engine;
 import io.penstock.jetstream.runtime.Host;
@@ -43,9 +44,9 @@ public final class AccountPurge {
         this.system = system;
     }
 
-    /** Answers requests from now on. */
-    public void serve() {
-        system.subscribe(PREFIX + "*", message -> {
+    /** Answers requests until the subscription is closed. */
+    public InternalSubscription serve() {
+        return system.subscribe(PREFIX + "*", message -> {
             String account = Subjects.toUtf8(message.subject().substring(PREFIX.length()));
             String reply = message.reply();
             host.loop().execute(() -> host.configure(() -> purge(account, reply)));

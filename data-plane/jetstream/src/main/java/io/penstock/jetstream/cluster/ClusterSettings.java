@@ -12,7 +12,7 @@ import java.util.function.IntSupplier;
  * @param cluster name of the cluster
  * @param tags of this node
  * @param uniqueTag prefix of the tag whose values must differ among the replicas of a stream; empty when there is none
- * @param maxHaAssets most replicated streams and consumers of a node; 0 for no limit
+ * @param haAssetLimit most replicated streams and consumers of a node, which a reload may change; 0 for no limit
  * @param expectedNodes how many nodes form the cluster; a cluster that is formed may grow beyond
  * @param accounts hears of accounts that are in use on other nodes: this one must serve them too. Any thread
  * @param balanceNanos how long a leader that does not rank first is left in place; default 60 s
@@ -22,7 +22,7 @@ public record ClusterSettings(
         String cluster,
         List<String> tags,
         String uniqueTag,
-        int maxHaAssets,
+        IntSupplier haAssetLimit,
         IntSupplier expectedNodes,
         Consumer<String> accounts,
         long balanceNanos) {
@@ -31,5 +31,23 @@ public record ClusterSettings(
 
     public ClusterSettings {
         tags = tags.stream().map(t -> t.toLowerCase(Locale.ROOT)).toList();
+    }
+
+    /** With a limit of replicated streams and consumers that never changes. */
+    public ClusterSettings(
+            String name,
+            String cluster,
+            List<String> tags,
+            String uniqueTag,
+            int maxHaAssets,
+            IntSupplier expectedNodes,
+            Consumer<String> accounts,
+            long balanceNanos) {
+        this(name, cluster, tags, uniqueTag, () -> maxHaAssets, expectedNodes, accounts, balanceNanos);
+    }
+
+    /** The limit in force now. */
+    public int maxHaAssets() {
+        return haAssetLimit.getAsInt();
     }
 }
