@@ -2,7 +2,7 @@ package io.penstock.jetstream;
 
 import io.penstock.broker.internal.AccountListener;
 import io.penstock.broker.internal.InternalClient;
-import io.penstock.broker.internal.InternalSubscription;
+import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.consensus.CheckpointPolicy;
 import io.penstock.consensus.RaftEngine;

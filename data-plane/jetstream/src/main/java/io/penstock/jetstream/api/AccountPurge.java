@@ -2,7 +2,7 @@ package io.penstock.jetstream.api;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.InternalClient;
-import io.penstock.broker.internal.InternalSubscription;
+import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.jetstream.runtime.AccountRuntime;
 import io.penstock.jetstream.runtime.Engine;
 import io.penstock.jetstream.runtime.Host;
