@@ -9,7 +9,9 @@ export default defineConfig({
   testDir: './e2e',
   fullyParallel: false,
   workers: 1,
-  timeout: 60_000,
+  // Generous, for a machine that does other things too; a wait ends as soon as its condition holds.
+  timeout: 180_000,
+  expect: { timeout: 45_000 },
   reporter: 'list',
   forbidOnly: true,
   use: {

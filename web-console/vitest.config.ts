@@ -8,7 +8,7 @@ export default defineConfig({
     restoreMocks: true,
     css: false,
     projects: [
-      { extends: true, test: { name: 'pure', environment: 'node', include: ['src/**/*.test.ts'] } },
+      { extends: true, test: { name: 'pure', environment: 'node', include: ['src/**/*.test.ts'], setupFiles: ['./testing/setup-properties.ts'], testTimeout: 300_000 } },
       {
         extends: true,
         test: {

@@ -1,6 +1,7 @@
 import { createRootRoute, createRoute, createRouter, lazyRouteComponent, Outlet, type RouterHistory } from '@tanstack/react-router';
 import { DoneNotes } from './ui/done-notes';
 import { NotFound, RouteError } from './pages/NotFound';
+import { nameToSegment, segmentToName } from './lib/route-names';
 
 export interface Crumb {
   text: string;
@@ -122,7 +123,7 @@ export type StreamSort = 'name' | 'messages' | 'bytes' | 'last';
 
 export interface StreamsSearch {
   q?: string;
-  view?: 'workqueue' | 'idle';
+  view?: 'workqueue' | 'idle' | 'buckets';
   sort?: StreamSort;
 }
 
@@ -137,13 +138,12 @@ const streamList = createRoute({
   path: '/',
   validateSearch: (search: Record<string, unknown>): StreamsSearch => ({
     ...(search.q !== undefined && search.q !== '' ? { q: String(search.q) } : {}),
-    ...(search.view === 'workqueue' || search.view === 'idle' ? { view: search.view } : {}),
+    ...(search.view === 'workqueue' || search.view === 'idle' || search.view === 'buckets' ? { view: search.view } : {}),
     ...(search.sort === 'messages' || search.sort === 'bytes' || search.sort === 'last' ? { sort: search.sort } : {}),
   }),
   component: lazyRouteComponent(() => import('./pages/streams/StreamsPage'), 'StreamsPage'),
 });
 
-// A tilde cannot stand in a name of the broker: no stream or consumer hides behind these pages.
 const streamCreate = createRoute({
   getParentRoute: () => streams,
   path: '/~new',
@@ -156,12 +156,18 @@ export interface StreamSearch {
   tab?: 'consumers' | 'subjects' | 'config' | 'history';
   from?: 'first' | 'sequence';
   seq?: string;
+  /** The sequence of the message in the viewer. */
+  message?: string;
   subject?: string;
 }
 
 const stream = createRoute({
   getParentRoute: () => streams,
   path: '/$stream',
+  params: {
+    parse: (params) => ({ stream: segmentToName(params.stream) }),
+    stringify: (params) => ({ stream: nameToSegment(params.stream) }),
+  },
   staticData: { crumb: (params) => ({ text: params.stream ?? '', mono: true }) },
 });
 
@@ -174,6 +180,7 @@ const streamDetail = createRoute({
       : {}),
     ...(search.from === 'first' || search.from === 'sequence' ? { from: search.from } : {}),
     ...(/^\d{1,20}$/.test(String(search.seq ?? '')) ? { seq: String(search.seq) } : {}),
+    ...(/^\d{1,20}$/.test(String(search.message ?? '')) ? { message: String(search.message) } : {}),
     ...(search.subject !== undefined && search.subject !== '' ? { subject: String(search.subject) } : {}),
   }),
   component: lazyRouteComponent(() => import('./pages/streams/StreamPage'), 'StreamPage'),
@@ -196,6 +203,10 @@ const consumerCreate = createRoute({
 const consumer = createRoute({
   getParentRoute: () => stream,
   path: '/consumers/$consumer',
+  params: {
+    parse: (params) => ({ consumer: segmentToName(params.consumer) }),
+    stringify: (params) => ({ consumer: nameToSegment(params.consumer) }),
+  },
   staticData: { crumb: (params) => ({ text: params.consumer ?? '', mono: true }) },
 });
 

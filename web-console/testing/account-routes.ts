@@ -50,6 +50,8 @@ export class AccountRoutes {
       },
       usage: {
         streams: streams.length,
+        kv_buckets: streams.filter(({ stream }) => stream.subjects[0]?.startsWith('$KV.')).length,
+        object_buckets: streams.filter(({ stream }) => stream.subjects[0]?.startsWith('$O.')).length,
         consumers: streams.reduce((sum, entry) => sum + entry.consumers.size, 0),
         storage_bytes: streams.filter((entry) => entry.stream.storage === 'file').reduce((sum, entry) => sum + readStream(this.state, entry).state.bytes, 0),
         memory_bytes: streams.filter((entry) => entry.stream.storage === 'memory').reduce((sum, entry) => sum + readStream(this.state, entry).state.bytes, 0),

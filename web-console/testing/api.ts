@@ -102,6 +102,10 @@ export class TestingApi {
       case 'orgs':
         return this.orgs(call);
       case 'projects':
+        if (call.method === 'PATCH') {
+          this.state.minReplicas = Number(call.body.min_replicas);
+          return [200, {}];
+        }
         return page(this.accounts(call.parts[2] ?? ''));
       case 'accounts':
         return this.account(call);
@@ -212,7 +216,9 @@ export class TestingApi {
         created_at: at,
         updated_at: at,
         account_count: 1,
-        default_replicas: name === 'production' ? 3 : 1,
+        default_replicas: name === 'production' ? 3 : this.state.minReplicas,
+        min_replicas: this.state.minReplicas,
+        max_replicas: 3,
         etag: '"v1"',
       })),
     );

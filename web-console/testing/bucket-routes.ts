@@ -4,6 +4,9 @@ import { type Answer, type Call, page, Refusal } from './call';
 import { iso } from './ids';
 import type { TestingState } from './seed';
 import { subjectsOverlap } from '../src/lib/subject';
+import { impactOf } from './removal';
+
+const FITS = { valid: true, changes: [], affected: {}, warnings: [], restorable_until: null };
 
 /** KV buckets with their entries, and object buckets with their items. */
 export class BucketRoutes {
@@ -27,7 +30,8 @@ export class BucketRoutes {
 
   private patch(call: Call, bucket: KvBucket | ObjectBucket): Answer {
     if (call.headers.get('if-match') !== bucket.etag) throw new Refusal(412, 'version_mismatch', `${bucket.name} was changed meanwhile.`);
-    if (!this.dry(call)) Object.assign(bucket, call.body, { etag: `"v${Number(/\d+/.exec(bucket.etag)?.[0]) + 1}"` });
+    if (this.dry(call)) return [200, { ...FITS, impact: impactOf({ messages: 'values' in bucket ? bucket.values : 0, bytes: bucket.bytes }, call.body) }];
+    Object.assign(bucket, call.body, { etag: `"v${Number(/\d+/.exec(bucket.etag)?.[0]) + 1}"` });
     return [200, bucket];
   }
 
@@ -37,6 +41,7 @@ export class BucketRoutes {
       if (call.method === 'GET') return page([...this.access.kv.values()].map((entry) => read(entry)));
       const body = call.body as Partial<KvBucket> & { name: string };
       if (this.access.kv.has(body.name)) throw new Refusal(409, 'already_exists', `A bucket ${body.name} exists already.`);
+      if (this.dry(call)) return [200, FITS];
       const made = makeKv(body.name, body, {}, this.state.now());
       this.access.kv.set(body.name, made);
       this.log('kv_bucket.created', `kv/${body.name}`);
@@ -101,6 +106,7 @@ export class BucketRoutes {
     if (!name) {
       if (call.method === 'GET') return page([...this.access.objects.values()].map((entry) => entry.bucket));
       const body = call.body as Partial<ObjectBucket> & { name: string };
+      if (this.dry(call)) return [200, FITS];
       const made = makeObjects(body.name, body, [], this.state.now());
       this.access.objects.set(body.name, made);
       return [201, made.bucket];
@@ -109,7 +115,7 @@ export class BucketRoutes {
     if (!found) throw new Refusal(404, 'not_found', `No bucket ${name}.`);
     if (part === 'items') {
       if (!item) return page(found.items);
-      found.items = found.items.filter((entry) => entry.name !== item);
+      found.items = found.items.filter((entry) => entry.name !== (call.query.get('name') ?? item));
       return [204, null];
     }
     if (call.method === 'PATCH') return this.patch(call, found.bucket);

@@ -10,6 +10,8 @@ export interface TestingState {
   orgName: string;
   accountName: string;
   storageLimit: number;
+  /** Of the account's project; the service has three zones. */
+  minReplicas: number;
   connections: number;
   bootstrap: 'running' | 'ready';
   signups: Map<string, { email: string; code: string; token: string }>;
@@ -54,6 +56,7 @@ export function emptyState(now: () => number = () => Date.now()): TestingState {
     orgName: 'Meridian Freight',
     accountName: 'default',
     storageLimit: 10_000_000_000,
+    minReplicas: 1,
     connections: 0,
     bootstrap: 'ready',
     signups: new Map(),

@@ -2,6 +2,7 @@ import type { Consumer, ConsumerCreate, Message, Stream, StreamCreate, StreamPat
 import { subjectsOverlap } from '../src/lib/subject';
 import { type Answer, type Call, page, Refusal } from './call';
 import { iso, makeConsumer, makeStream, type TestingState, type TestingStream } from './seed';
+import { impactOf } from './removal';
 
 /** What the stream grew by since the state was made, for streams that flow. */
 function grow(state: TestingState, entry: TestingStream): void {
@@ -55,6 +56,14 @@ export function readStream(state: TestingState, entry: TestingStream): Stream {
 }
 
 
+const PREVIEW = 16_384;
+
+/** A message as a list carries it: with only the start of a long payload. */
+function previewOf(message: Message): Message {
+  const { data } = message.payload;
+  return data.length > PREVIEW ? { ...message, payload: { ...message.payload, data: data.slice(0, PREVIEW), truncated: true } } : message;
+}
+
 const RESTORABLE_MS = 7 * 86_400_000;
 
 /** Streams, their messages and consumers. */
@@ -87,6 +96,7 @@ export class StreamRoutes {
     const config = call.body as unknown as StreamCreate;
     if (this.state.streams.has(config.name)) throw new Refusal(409, 'already_exists', `A stream ${config.name} exists already.`);
     this.checkSubjects(config.name, config.subjects ?? []);
+    if ((config.max_bytes ?? -1) > this.state.storageLimit) throw new Refusal(422, 'broker_rejected', 'max_bytes is more than the account may store.');
     const entry = makeStream(config.name, config.subjects ?? [], config as Partial<Stream>, this.state.now());
     const affected = { messages: '0', bytes: 0, consumers: 0 };
     if (call.query.get('dry_run') === 'true') return [200, { valid: true, stream: readStream(this.state, entry), changes: [], affected }];
@@ -160,11 +170,14 @@ export class StreamRoutes {
     }
     const patch = call.body as unknown as StreamPatch;
     if (patch.subjects) this.checkSubjects(name, patch.subjects);
-    if (!dry) {
-      Object.assign(entry.stream, patch);
-      entry.version += 1;
-      this.log('stream.updated', `streams/${name}`);
+    if (dry) {
+      const stream = readStream(this.state, entry);
+      const impact = impactOf({ messages: Number(stream.state.messages), bytes: stream.state.bytes }, call.body);
+      return [200, { valid: true, stream, changes: [], affected: { messages: impact.removes.messages, bytes: impact.removes.bytes, consumers: 0 }, impact }];
     }
+    Object.assign(entry.stream, patch);
+    entry.version += 1;
+    this.log('stream.updated', `streams/${name}`);
     return [200, readStream(this.state, entry)];
   }
 
@@ -199,7 +212,7 @@ export class StreamRoutes {
     if (latest) list = [...list].reverse();
     const from = after ? Number(after) : 0;
     const next = from + size < list.length ? String(from + size) : null;
-    return page(list.slice(from, from + size), next, size);
+    return page(list.slice(from, from + size).map(previewOf), next, size);
   }
 
   private consumers(call: Call, entry: TestingStream, name: string | undefined, dry: boolean): Answer {

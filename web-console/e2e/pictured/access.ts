@@ -69,6 +69,7 @@ export const ACCESS: readonly Shot[] = [
   { name: 'revoke-key', path: `${A}/credentials?tab=revocations`, act: async (page) => {
     await page.getByRole('button', { name: 'Revoke key' }).click();
   } },
+  { name: 'settings-replicas', path: `${A}/settings`, act: opens('Change minimum') },
   { name: 'settings', path: `${A}/settings` },
   { name: 'settings-limits', path: `${A}/settings`, act: async (page) => {
     await page.getByRole('button', { name: 'Change limits' }).click();

@@ -46,6 +46,26 @@ export const DATA: readonly Shot[] = [
   { name: 'stream-edit', path: `${A}/streams/ORDERS/edit`, act: async (page) => {
     await page.getByLabel('Size', { exact: true }).fill('25');
   } },
+  { name: 'stream-typed', path: `${A}/streams/~new`, act: async (page) => {
+    await page.getByLabel('Name').fill('Aufträge');
+    await page.getByLabel('Subjects').fill('jobs.>;tasks.*,');
+    await page.getByLabel('Oldest', { exact: true }).fill('1 week');
+    await page.getByLabel('Size', { exact: true }).fill('1,5');
+    await page.getByLabel('Messages', { exact: true }).fill('10.000');
+  } },
+  { name: 'stream-edit-removes', path: `${A}/streams/ORDERS/edit`, act: async (page) => {
+    await page.getByLabel('Messages', { exact: true }).fill('10k');
+    await page.getByText('Saving removes').waitFor();
+  } },
+  { name: 'stream-edit-confirm', path: `${A}/streams/ORDERS/edit`, act: async (page) => {
+    await page.getByLabel('Messages', { exact: true }).fill('10k');
+    await opens('Save changes')(page);
+  } },
+  { name: 'consumer-pause-until', path: `${A}/streams/ORDERS/consumers/fulfilment`, act: async (page) => {
+    await opens('Pause')(page);
+    await page.getByRole('radio', { name: 'Until' }).click();
+    await page.getByLabel('Time', { exact: true }).fill('02.01.2127 09:00');
+  } },
   { name: 'stream-conflict', path: `${A}/streams/ORDERS/edit`, act: async (page, api) => {
     await page.getByLabel('Size', { exact: true }).fill('25');
     await page.getByLabel('Oldest', { exact: true }).fill('14');

@@ -224,6 +224,17 @@ export function useMessages(account: string, stream: string, window: MessageWind
   });
 }
 
+/** One message with its whole payload; lists carry only the start of a long one. */
+export function messageQuery(account: string, stream: string, seq: string) {
+  return queryOptions({
+    queryKey: ['message', account, stream, seq],
+    queryFn: async () => body(await api.GET('/v1/accounts/{account}/streams/{stream}/messages/{seq}', { params: { path: { account, stream, seq } } })),
+    // A message never changes, and a payload can have megabytes.
+    staleTime: Infinity,
+    gcTime: 0,
+  });
+}
+
 export function useAudit(org: string, filter: { resource?: string; action?: string; sinceMs?: number }, enabled = true) {
   const refetchInterval = useLiveInterval();
   return useInfiniteQuery({

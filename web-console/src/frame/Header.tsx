@@ -20,14 +20,14 @@ function Breadcrumb() {
     if (!given) continue;
     crumbs.push({
       crumb: typeof given === 'function' ? given(match.params as Record<string, string>) : given,
-      path: match.pathname,
+      path: match.fullPath,
     });
   }
   return (
     <nav aria-label="Breadcrumb" className="grow">
       <ol className="crumbs">
         <li>{here.org.name}</li>
-        <li>{here.project.name}</li>
+        {here.project.name === here.account.name ? null : <li>{here.project.name}</li>}
         <li>
           {crumbs.length ? (
             <Link to="/accounts/$account" params={{ account: here.account.id }} activeOptions={{ exact: true }} className="mono">
@@ -42,7 +42,7 @@ function Breadcrumb() {
         {crumbs.map(({ crumb, path }, i) => (
           <li key={path}>
             {i < crumbs.length - 1 ? (
-              <Link to={path} activeOptions={{ exact: true, includeSearch: true }} className={crumb.mono ? 'mono' : undefined}>
+              <Link to={path} params activeOptions={{ exact: true, includeSearch: true }} className={crumb.mono ? 'mono' : undefined}>
                 {crumb.text}
               </Link>
             ) : (

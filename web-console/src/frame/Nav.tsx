@@ -22,7 +22,7 @@ import { LevelTube } from '../ui/LevelTube';
 import { Overlay } from '../ui/Overlay';
 import { Brand } from '../ui/Page';
 import { AccountSwitcher } from './AccountSwitcher';
-import { storageLimit } from '../lib/account-words';
+import { ownStreams, storageLimit } from '../lib/account-words';
 import { useHere } from './here';
 
 /** Pages of an account that need no more than the account. */
@@ -70,7 +70,7 @@ function NavBody({ onGo }: { onGo?: () => void }) {
     [
       'Data',
       [
-        { to: '/accounts/$account/streams', text: 'Streams', icon: IconStack2, count: usage?.streams },
+        { to: '/accounts/$account/streams', text: 'Streams', icon: IconStack2, count: usage ? ownStreams(usage) : undefined },
         { to: '/accounts/$account/kv', text: 'KV buckets', icon: IconKey },
         { to: '/accounts/$account/objects', text: 'Object buckets', icon: IconBox },
       ],

@@ -22,3 +22,8 @@ export function jetStream(account: Account): JetStream {
 export function storageLimit(account: Account): number {
   return jetStream(account).storage_bytes;
 }
+
+/** Streams without those that keep buckets; the limit counts both. */
+export function ownStreams(usage: NonNullable<Account['usage']>): number {
+  return usage.streams - (usage.kv_buckets ?? 0) - (usage.object_buckets ?? 0);
+}

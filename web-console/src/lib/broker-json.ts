@@ -12,7 +12,7 @@ function toBroker(value: unknown, field = ''): unknown {
     return Object.fromEntries(Object.entries(value).map(([key, entry]) => [key, toBroker(entry, key)]));
   }
   if (typeof value === 'string' && SPANS.has(field)) return nanos(value);
-  if (typeof value === 'string' && NUMBERS.has(field)) return Number(value);
+  if (typeof value === 'string' && NUMBERS.has(field)) return BigInt(value);
   return value;
 }
 
@@ -21,10 +21,20 @@ function nanos(text: string): number {
 }
 
 export function streamToBroker(config: StreamCreate): object {
-  return toBroker(config) as object;
+  // Only the API knows this field, and the broker refuses fields that it does not know.
+  return toBroker({ ...config, deletion_protection: undefined }) as object;
 }
 
 export function consumerToBroker(config: ConsumerCreate): object {
   const made = toBroker(config) as Record<string, unknown>;
   return config.inactive_threshold ? made : { ...made, durable_name: config.name };
+}
+
+/** JSON in which a sequence keeps all of its 20 digits. */
+export function brokerJson(value: unknown): string {
+  if (typeof value === 'bigint') return value.toString();
+  if (Array.isArray(value)) return `[${value.map(brokerJson).join(',')}]`;
+  if (typeof value !== 'object' || value === null) return JSON.stringify(value);
+  const fields = Object.entries(value).filter(([, entry]) => entry !== undefined);
+  return `{${fields.map(([name, entry]) => `${JSON.stringify(name)}:${brokerJson(entry)}`).join(',')}}`;
 }

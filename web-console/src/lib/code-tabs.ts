@@ -1,15 +1,11 @@
 import type { Consumer, ConsumerCreate, ConsumerPatch, StreamCreate, StreamPatch } from '../api/types';
 import { render, type TerraformKind } from '../terraform/render';
-import { consumerToBroker, streamToBroker } from './broker-json';
+import { brokerJson, consumerToBroker, streamToBroker } from './broker-json';
 import type { CodeTab } from '../ui/Code';
-
-/** Quotes for a POSIX shell, only where they are needed. */
-export function shell(word: string): string {
-  return /^[A-Za-z0-9_./:=@,+-]+$/.test(word) ? word : `'${word.replace(/'/g, `'\\''`)}'`;
-}
+import { FLAG_A_LINE, natsCommand, shell } from './shell';
 
 function flags(pairs: readonly (string | null)[]): string {
-  return pairs.filter((pair) => pair !== null).join(' \\\n  ');
+  return pairs.filter((pair) => pair !== null).join(FLAG_A_LINE);
 }
 
 const limit = (name: string, value: number | undefined) => (value === undefined || value < 0 ? null : `--${name}=${value}`);
@@ -21,10 +17,17 @@ function beyondFlags(config: StreamCreate): boolean {
 }
 
 function brokerRequest(subject: string, config: object): string {
-  return `nats request ${shell(subject)} ${shell(JSON.stringify(config))}`;
+  const json = brokerJson(config);
+  // The CLI would run {{…}} as a template.
+  return natsCommand('request', [subject, json], [json.includes('{{') ? '--no-templates' : null]);
 }
 
-const meta = (map: Record<string, string> | undefined) => Object.entries(map ?? {}).map(([key, value]) => `--metadata=${shell(`${key}=${value}`)}`);
+/** The metadata that lets one replica pass in a project whose minimum is higher. */
+export function singleReplica(replicas: number | undefined, minReplicas: number): Record<string, string> {
+  return replicas === 1 && minReplicas > 1 ? { 'penstock.single_replica': 'true' } : {};
+}
+
+export const metadataFlags = (map: Record<string, string> | undefined) => Object.entries(map ?? {}).map(([key, value]) => `--metadata=${shell(`${key}=${value}`)}`);
 
 function richFlags(config: StreamCreate): (string | null)[] {
   const { placement, republish, subject_transform: transform, consumer_limits: limits } = config;
@@ -53,14 +56,15 @@ function richFlags(config: StreamCreate): (string | null)[] {
     republish?.headers_only ? '--republish-headers' : null,
     limits?.inactive_threshold ? `--limit-consumer-inactive=${limits.inactive_threshold}` : null,
     limits?.max_ack_pending ? `--limit-consumer-max-pending=${limits.max_ack_pending}` : null,
-    ...meta(config.metadata),
+    ...metadataFlags(config.metadata),
   ];
 }
 
-export function streamAddCommand(config: StreamCreate): string {
+export function streamAddCommand(stream: StreamCreate, minReplicas = 1): string {
+  const metadata = { ...stream.metadata, ...singleReplica(stream.num_replicas, minReplicas) };
+  const config = Object.keys(metadata).length ? { ...stream, metadata } : stream;
   if (beyondFlags(config)) return brokerRequest(`$JS.API.STREAM.CREATE.${config.name || 'NAME'}`, streamToBroker(config));
-  return flags([
-    `nats stream add ${shell(config.name || 'NAME')}`,
+  return natsCommand('stream add', [config.name || 'NAME'], [
     ...(config.subjects ?? []).map((subject) => `--subjects=${shell(subject)}`),
     config.description ? `--description=${shell(config.description)}` : null,
     `--retention=${config.retention === 'workqueue' ? 'work' : (config.retention ?? 'limits')}`,
@@ -79,7 +83,7 @@ export function streamAddCommand(config: StreamCreate): string {
     config.deny_purge ? '--deny-purge' : null,
     ...richFlags(config),
     '--defaults',
-  ]);
+  ], FLAG_A_LINE);
 }
 
 /** Works with any API token that has the right; Access, Service accounts makes one. */
@@ -98,11 +102,11 @@ export function terraformTab(kind: TerraformKind, object: object, existing = fal
   return { name: 'Terraform', language: 'hcl', text: existing ? `${made.resource}\n${made.importBlock}` : made.resource };
 }
 
-export function streamCreateTabs(account: string, config: StreamCreate, existing = false): CodeTab[] {
+export function streamCreateTabs(account: string, config: StreamCreate, minReplicas: number, existing = false): CodeTab[] {
   const json = JSON.stringify(config, null, 2);
   return [
     { name: 'JSON', language: 'json', text: json },
-    { name: 'nats CLI', language: 'shell', text: streamAddCommand(config) },
+    { name: 'nats CLI', language: 'shell', text: streamAddCommand(config, minReplicas) },
     terraformTab('stream', { account_id: account, ...config }, existing),
     {
       name: 'curl',
@@ -156,9 +160,9 @@ function editFlags(known: Record<string, (value: unknown) => string>, patch: obj
   return { edits: edits.filter(Boolean), rest };
 }
 
-function editCommand(start: string, { edits, rest }: { edits: string[]; rest: string[] }): string {
+function editCommand(verb: string, names: string[], { edits, rest }: { edits: string[]; rest: string[] }): string {
   const note = rest.length ? `# ${rest.join(', ')}: no flag of the CLI; send the JSON with curl\n` : '';
-  return note + (edits.length || !rest.length ? flags([start, ...edits, '--force']) : `${start} --config=FILE`);
+  return note + natsCommand(verb, names, edits.length || !rest.length ? [...edits, '--force'] : ['--config=FILE'], FLAG_A_LINE);
 }
 
 /** `after` is the stream as it will be: Terraform says what is, not what changes. */
@@ -166,12 +170,12 @@ export function streamEditTabs(account: string, name: string, etag: string, patc
   const json = JSON.stringify(patch, null, 2);
   return [
     { name: 'JSON', language: 'json', text: json },
-    { name: 'nats CLI', language: 'shell', text: editCommand(`nats stream edit ${shell(name)}`, editFlags(EDIT_FLAGS, patch)) },
+    { name: 'nats CLI', language: 'shell', text: editCommand('stream edit', [name], editFlags(EDIT_FLAGS, patch)) },
     terraformTab('stream', after),
     {
       name: 'curl',
       language: 'shell',
-      text: curl('PATCH', `/v1/accounts/${account}/streams/${name}`, json, [
+      text: curl('PATCH', `/v1/accounts/${account}/streams/${encodeURIComponent(name)}`, json, [
         "-H 'Content-Type: application/merge-patch+json'",
         `-H ${shell(`If-Match: ${etag}`)}`,
       ]),
@@ -183,12 +187,12 @@ export function consumerEditTabs(account: string, consumer: Consumer, patch: Con
   const json = JSON.stringify(patch, null, 2);
   return [
     { name: 'JSON', language: 'json', text: json },
-    { name: 'nats CLI', language: 'shell', text: editCommand(`nats consumer edit ${shell(consumer.stream_name)} ${shell(consumer.name)}`, editFlags(CONSUMER_EDIT, patch)) },
+    { name: 'nats CLI', language: 'shell', text: editCommand('consumer edit', [consumer.stream_name, consumer.name], editFlags(CONSUMER_EDIT, patch)) },
     terraformTab('consumer', after),
     {
       name: 'curl',
       language: 'shell',
-      text: curl('PATCH', `/v1/accounts/${account}/streams/${consumer.stream_name}/consumers/${consumer.name}`, json, [
+      text: curl('PATCH', `/v1/accounts/${account}/streams/${encodeURIComponent(consumer.stream_name)}/consumers/${encodeURIComponent(consumer.name)}`, json, [
         "-H 'Content-Type: application/merge-patch+json'",
         `-H ${shell(`If-Match: ${consumer.etag}`)}`,
       ]),
@@ -200,8 +204,6 @@ function deliverFlag(config: ConsumerCreate): string {
   switch (config.deliver_policy) {
     case 'by_start_sequence':
       return `--deliver=${config.opt_start_seq ?? '1'}`;
-    case 'by_start_time':
-      return `--deliver=${config.opt_start_time ?? ''}`;
     case 'last_per_subject':
       return '--deliver=subject';
     default:
@@ -209,8 +211,9 @@ function deliverFlag(config: ConsumerCreate): string {
   }
 }
 
+/** The CLI has no flag for a list of waits, and its --deliver takes an age but no time. */
 function consumerBeyondFlags(config: ConsumerCreate): boolean {
-  return Boolean(config.backoff?.length);
+  return Boolean(config.backoff?.length) || config.deliver_policy === 'by_start_time';
 }
 
 const GROUP_FLAG = { overflow: 'overflow-groups', pinned_client: 'pinned-groups', prioritized: 'prioritized-groups', none: '' };
@@ -232,7 +235,7 @@ function consumerRichFlags(config: ConsumerCreate): (string | null)[] {
     config.rate_limit_bps ? `--bps=${config.rate_limit_bps}` : null,
     config.num_replicas ? `--replicas=${config.num_replicas}` : null,
     config.mem_storage ? '--memory' : null,
-    ...meta(config.metadata),
+    ...metadataFlags(config.metadata),
   ];
 }
 
@@ -241,8 +244,8 @@ export function consumerAddCommand(stream: string, config: ConsumerCreate): stri
     return brokerRequest(`$JS.API.CONSUMER.CREATE.${stream}.${config.name || 'NAME'}`, { stream_name: stream, config: consumerToBroker(config), action: 'create' });
   }
   const filters = config.filter_subjects ?? (config.filter_subject ? [config.filter_subject] : []);
-  return flags([
-    `nats consumer add ${shell(stream)} ${shell(config.name || 'NAME')} ${config.deliver_subject ? `--target=${shell(config.deliver_subject)}` : '--pull'}`,
+  return natsCommand('consumer add', [stream, config.name || 'NAME'], [
+    config.deliver_subject ? `--target=${shell(config.deliver_subject)}` : '--pull',
     ...filters.map((subject) => `--filter=${shell(subject)}`),
     config.description ? `--description=${shell(config.description)}` : null,
     deliverFlag(config),
@@ -254,7 +257,7 @@ export function consumerAddCommand(stream: string, config: ConsumerCreate): stri
     config.headers_only ? '--headers-only' : null,
     ...consumerRichFlags(config),
     '--defaults',
-  ]);
+  ], FLAG_A_LINE);
 }
 
 export function consumerCreateTabs(account: string, stream: string, config: ConsumerCreate, existing = false): CodeTab[] {
@@ -266,7 +269,7 @@ export function consumerCreateTabs(account: string, stream: string, config: Cons
     {
       name: 'curl',
       language: 'shell',
-      text: curl('POST', `/v1/accounts/${account}/streams/${stream}/consumers`, json, ["-H 'Content-Type: application/json'"]),
+      text: curl('POST', `/v1/accounts/${account}/streams/${encodeURIComponent(stream)}/consumers`, json, ["-H 'Content-Type: application/json'"]),
     },
   ];
 }

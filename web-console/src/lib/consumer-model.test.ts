@@ -50,7 +50,7 @@ it('takes a field back to its default with null', () => {
 });
 
 it('says what happens to a message that is not acknowledged', () => {
-  expect(consumerSentence(form({ backoff: '1s 30s', maxDeliver: '4' }))).toContain('within 1s, then 30s comes again, 4 times at most');
+  expect(consumerSentence(form({ backoff: '1s 30s', maxDeliver: '4' }))).toContain('within 1 second, then 30 seconds comes again, 4 times at most');
 });
 
 it('asks the broker itself for a backoff list, which the CLI has no flag for', () => {

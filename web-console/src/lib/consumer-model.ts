@@ -1,9 +1,15 @@
 import type { Consumer, ConsumerCreate } from '../api/types';
-import { amount, amountProblem, sequenceProblem, timeProblem, wholeProblem } from './amount';
-import { durationWords, type FormUnit, formToMs, msToForm, parseDuration, toDuration } from './duration';
+import { durationWords, type FormUnit, toDuration } from './duration';
 import { count } from './format';
 import { pairsFrom, pairsProblem, pairsText } from './pairs';
+import { currentClock } from './prefs';
+import { type Replicas, replicasOf } from './replicas';
 import { nameProblem, subjectProblem } from './subject';
+import { countText, readCount, readPercent, readSequence } from './typed/count';
+import { durationField, durationsWords, readDuration, readDurations } from './typed/duration';
+import { aboveZero, allRead, andThen, EMPTY, NOT_READ_YET, problemsOf, type Reading, required, value, valueOf, wrong } from './typed/reading';
+import { readSize } from './typed/size';
+import { readTime, timeWords } from './typed/time';
 
 /** What the consumer form edits; amounts are text as typed, empty means the default. */
 export interface ConsumerForm {
@@ -27,7 +33,7 @@ export interface ConsumerForm {
   headersOnly: boolean;
   inactive: string;
   inactiveUnit: FormUnit;
-  replicas: '0' | '1' | '3' | '5';
+  replicas: '0' | Replicas;
   memory: boolean;
   maxWaiting: string;
   maxBatch: string;
@@ -87,90 +93,91 @@ export const EMPTY_CONSUMER: ConsumerForm = {
 
 export type ConsumerErrors = Partial<Record<keyof ConsumerForm, string>>;
 
-function backoffSteps(text: string): string[] {
-  return text.split(/[,\s]+/).filter(Boolean);
+/** The amounts of the form, read from their text. A field that the chosen kind of consumer does not show is empty. */
+export function consumerReadings(form: ConsumerForm) {
+  const when = <T>(shown: boolean, reading: Reading<T>): Reading<T> => (shown ? reading : EMPTY);
+  const most = (text: string) => aboveZero(readCount(text), 'A limit');
+  const time = (text: string, unit: FormUnit) => aboveZero(readDuration(text, unit), 'A time');
+  const acked = form.ack !== 'none';
+  const pull = form.type === 'pull';
+  const ackWait = andThen(readDuration(form.ackWait, form.ackWaitUnit), (ms) => (ms > 0 ? value(ms) : wrong('The wait is more than zero.')));
+  return {
+    startSeq: when(form.deliver === 'by_start_sequence', readSequence(form.startSeq)),
+    startTime: when(form.deliver === 'by_start_time', readTime(form.startTime, currentClock())),
+    ackWait: when(acked, required(ackWait, 'A time to wait is needed.')),
+    backoff: when(acked, readDurations(form.backoff)),
+    maxDeliver: when(acked, most(form.maxDeliver)),
+    maxAckPending: when(acked, most(form.maxAckPending)),
+    sample: readPercent(form.sample),
+    inactive: time(form.inactive, form.inactiveUnit),
+    maxWaiting: when(pull, most(form.maxWaiting)),
+    maxBatch: when(pull, most(form.maxBatch)),
+    maxBytes: when(pull, aboveZero(readSize(form.maxBytes, 'B'), 'A size')),
+    maxExpires: when(pull, time(form.maxExpires, form.maxExpiresUnit)),
+    priorityTimeout: when(pull && form.priority === 'pinned_client', time(form.priorityTimeout, form.priorityTimeoutUnit)),
+    heartbeat: when(!pull, time(form.heartbeat, form.heartbeatUnit)),
+    rateLimit: when(!pull, most(form.rateLimit)),
+  };
 }
 
 export function consumerErrors(form: ConsumerForm): ConsumerErrors {
-  const errors: ConsumerErrors = {};
+  const read = consumerReadings(form);
+  const errors: ConsumerErrors = problemsOf(read);
   const note = (field: keyof ConsumerForm, reason: string | null | undefined) => {
     if (reason) errors[field] = reason;
   };
   note('name', nameProblem(form.name));
   note('metadata', pairsProblem(form.metadata));
   for (const subject of form.filters) note('filters', subjectProblem(subject));
-  if (form.deliver === 'by_start_sequence') note('startSeq', form.startSeq === '' ? 'The sequence to start from is needed.' : sequenceProblem(form.startSeq));
-  if (form.deliver === 'by_start_time') note('startTime', form.startTime === '' ? 'The time to start from is needed.' : timeProblem(form.startTime));
-  if (form.ack !== 'none') {
-    const wait = Number(form.ackWait);
-    note('ackWait', Number.isFinite(wait) && wait > 0 ? null : `${form.ackWait || 'Nothing'} is not a time to wait.`);
-    note('maxDeliver', wholeProblem(form.maxDeliver, 1));
-    note('maxAckPending', wholeProblem(form.maxAckPending, 1));
-    const steps = backoffSteps(form.backoff);
-    const bad = steps.find((step) => !parseDuration(step));
-    if (bad) note('backoff', `${bad} is not a time; write 1s, 30s or 5m.`);
-    const tries = amount(form.maxDeliver);
-    if (!bad && tries && steps.length > tries) note('backoff', `${steps.length} waits are more than the ${tries} deliveries a message gets.`);
-  }
-  const sample = amount(form.sample);
-  if (sample !== null && !(sample >= 0 && sample <= 100)) note('sample', `${form.sample} is not a share from 0 to 100.`);
-  note('inactive', amountProblem(form.inactive, 'A time', false));
+  if (form.deliver === 'by_start_sequence' && read.startSeq.state === 'empty') note('startSeq', 'The sequence to start from is needed.');
+  if (form.deliver === 'by_start_time' && read.startTime.state === 'empty') note('startTime', 'The time to start from is needed.');
+  const waits = valueOf(read.backoff)?.length ?? 0;
+  const tries = valueOf(read.maxDeliver);
+  if (tries && waits > tries) note('backoff', `${waits} waits are more than the ${tries} deliveries a message gets.`);
   if (form.type === 'pull') {
-    note('maxWaiting', wholeProblem(form.maxWaiting, 1));
-    note('maxBatch', wholeProblem(form.maxBatch, 1));
-    note('maxBytes', wholeProblem(form.maxBytes, 1));
-    note('maxExpires', amountProblem(form.maxExpires, 'A time', false));
     if (form.priority !== 'none' && form.groups.length === 0) note('groups', 'A priority policy needs a group.');
-    note('priorityTimeout', amountProblem(form.priorityTimeout, 'A time', false));
   } else {
     note('deliverSubject', form.deliverSubject === '' ? 'A push consumer needs the subject it delivers to.' : subjectProblem(form.deliverSubject));
-    note('heartbeat', form.flowControl && form.heartbeat === '' ? 'Flow control needs a heartbeat.' : amountProblem(form.heartbeat, 'A time', false));
-    note('rateLimit', wholeProblem(form.rateLimit, 1));
+    if (form.flowControl && read.heartbeat.state === 'empty') note('heartbeat', 'Flow control needs a heartbeat.');
   }
   return errors;
 }
 
 export function toConsumer(form: ConsumerForm): ConsumerCreate {
-  const whole = (text: string) => amount(text) ?? -1;
-  const span = (text: string, unit: FormUnit) => toDuration(formToMs(amount(text) ?? 0, unit));
+  const read = consumerReadings(form);
+  const given = <T>(reading: Reading<T>, fields: (found: T) => Partial<ConsumerCreate>) => (reading.state === 'value' ? fields(reading.value) : {});
   const metadata = pairsFrom(form.metadata);
-  const steps = backoffSteps(form.backoff);
   const pull = {
-    ...(form.maxWaiting ? { max_waiting: whole(form.maxWaiting) } : {}),
-    ...(form.maxBatch ? { max_batch: whole(form.maxBatch) } : {}),
-    ...(form.maxBytes ? { max_bytes: whole(form.maxBytes) } : {}),
-    ...(form.maxExpires ? { max_expires: span(form.maxExpires, form.maxExpiresUnit) } : {}),
+    ...given(read.maxWaiting, (most) => ({ max_waiting: most })),
+    ...given(read.maxBatch, (most) => ({ max_batch: most })),
+    ...given(read.maxBytes, (most) => ({ max_bytes: most })),
+    ...given(read.maxExpires, (ms) => ({ max_expires: toDuration(ms) })),
     ...(form.priority === 'none' ? {} : { priority_policy: form.priority, priority_groups: form.groups }),
-    ...(form.priority === 'pinned_client' && form.priorityTimeout ? { priority_timeout: span(form.priorityTimeout, form.priorityTimeoutUnit) } : {}),
+    ...given(read.priorityTimeout, (ms) => ({ priority_timeout: toDuration(ms) })),
   };
   const push = {
     deliver_subject: form.deliverSubject,
     ...(form.deliverGroup ? { deliver_group: form.deliverGroup } : {}),
     ...(form.flowControl ? { flow_control: true } : {}),
-    ...(form.heartbeat ? { idle_heartbeat: span(form.heartbeat, form.heartbeatUnit) } : {}),
-    ...(form.rateLimit ? { rate_limit_bps: whole(form.rateLimit) } : {}),
+    ...given(read.heartbeat, (ms) => ({ idle_heartbeat: toDuration(ms) })),
+    ...given(read.rateLimit, (most) => ({ rate_limit_bps: most })),
   };
   return {
     name: form.name,
     ...(form.description ? { description: form.description } : {}),
     ...(Object.keys(metadata).length ? { metadata } : {}),
     deliver_policy: form.deliver,
-    ...(form.deliver === 'by_start_sequence' ? { opt_start_seq: form.startSeq } : {}),
-    ...(form.deliver === 'by_start_time' ? { opt_start_time: form.startTime } : {}),
+    ...given(read.startSeq, (seq) => ({ opt_start_seq: seq })),
+    ...given(read.startTime, (time) => ({ opt_start_time: time })),
     ack_policy: form.ack,
-    ...(form.ack === 'none'
-      ? {}
-      : {
-          ack_wait: toDuration(formToMs(Number(form.ackWait), form.ackWaitUnit)),
-          max_deliver: whole(form.maxDeliver),
-          max_ack_pending: whole(form.maxAckPending),
-          ...(steps.length ? { backoff: steps } : {}),
-        }),
+    ...given(read.ackWait, (ms) => ({ ack_wait: toDuration(ms) })),
+    ...(form.ack === 'none' ? {} : { max_deliver: valueOf(read.maxDeliver) ?? -1, max_ack_pending: valueOf(read.maxAckPending) ?? -1 }),
+    ...given(read.backoff, (steps) => ({ backoff: steps.map(toDuration) })),
     ...(form.filters.length === 1 ? { filter_subject: form.filters[0] as string } : form.filters.length ? { filter_subjects: form.filters } : {}),
     replay_policy: form.replay,
-    ...(form.sample ? { sample_freq: `${amount(form.sample)}%` } : {}),
+    ...given(read.sample, (share) => ({ sample_freq: `${share}%` })),
     ...(form.headersOnly ? { headers_only: true } : {}),
-    ...(form.inactive ? { inactive_threshold: span(form.inactive, form.inactiveUnit) } : {}),
+    ...given(read.inactive, (ms) => ({ inactive_threshold: toDuration(ms) })),
     ...(form.replicas === '0' ? {} : { num_replicas: Number(form.replicas) }),
     ...(form.memory ? { mem_storage: true } : {}),
     ...(form.type === 'pull' ? pull : push),
@@ -178,19 +185,11 @@ export function toConsumer(form: ConsumerForm): ConsumerCreate {
 }
 
 export function fromConsumer(consumer: Consumer): ConsumerForm {
-  const positive = (value: number | undefined) => (value !== undefined && value > 0 ? String(value) : '');
-  const span = (text: string | undefined | null, unit: FormUnit) => {
-    const ms = parseDuration(text) ?? 0;
-    if (ms <= 0) return { value: '', unit };
-    const found = msToForm(ms);
-    return { value: String(found.value), unit: found.unit };
-  };
-  const wait = span(consumer.ack_wait, 'seconds');
-  const inactive = span(consumer.inactive_threshold, 'minutes');
-  const expires = span(consumer.max_expires, 'seconds');
-  const timeout = span(consumer.priority_timeout, 'seconds');
-  const beat = span(consumer.idle_heartbeat, 'seconds');
-  const replicas = String(consumer.num_replicas ?? 0);
+  const wait = durationField(consumer.ack_wait, 'seconds');
+  const inactive = durationField(consumer.inactive_threshold, 'minutes');
+  const expires = durationField(consumer.max_expires, 'seconds');
+  const timeout = durationField(consumer.priority_timeout, 'seconds');
+  const beat = durationField(consumer.idle_heartbeat, 'seconds');
   return {
     name: consumer.name,
     description: consumer.description ?? '',
@@ -201,33 +200,33 @@ export function fromConsumer(consumer: Consumer): ConsumerForm {
     startSeq: consumer.opt_start_seq && consumer.opt_start_seq !== '0' ? consumer.opt_start_seq : '',
     startTime: consumer.opt_start_time ?? '',
     ack: consumer.ack_policy,
-    ackWait: wait.value || '30',
-    ackWaitUnit: wait.value ? wait.unit : 'seconds',
+    ackWait: wait.text || '30',
+    ackWaitUnit: wait.text ? wait.unit : 'seconds',
     backoff: (consumer.backoff ?? []).join(' '),
-    maxDeliver: positive(consumer.max_deliver),
-    maxAckPending: positive(consumer.max_ack_pending),
+    maxDeliver: countText(consumer.max_deliver),
+    maxAckPending: countText(consumer.max_ack_pending),
     sample: (consumer.sample_freq ?? '').replace('%', ''),
     replay: consumer.replay_policy,
     headersOnly: consumer.headers_only ?? false,
-    inactive: inactive.value,
+    inactive: inactive.text,
     inactiveUnit: inactive.unit,
-    replicas: replicas === '1' || replicas === '3' || replicas === '5' ? replicas : '0',
+    replicas: consumer.num_replicas ? replicasOf(consumer.num_replicas) : '0',
     memory: consumer.mem_storage ?? false,
-    maxWaiting: positive(consumer.max_waiting),
-    maxBatch: positive(consumer.max_batch),
-    maxBytes: positive(consumer.max_bytes),
-    maxExpires: expires.value,
+    maxWaiting: countText(consumer.max_waiting),
+    maxBatch: countText(consumer.max_batch),
+    maxBytes: countText(consumer.max_bytes),
+    maxExpires: expires.text,
     maxExpiresUnit: expires.unit,
     priority: consumer.priority_policy ?? 'none',
     groups: [...(consumer.priority_groups ?? [])],
-    priorityTimeout: timeout.value,
+    priorityTimeout: timeout.text,
     priorityTimeoutUnit: timeout.unit,
     deliverSubject: consumer.deliver_subject ?? '',
     deliverGroup: consumer.deliver_group ?? '',
     flowControl: consumer.flow_control ?? false,
-    heartbeat: beat.value,
+    heartbeat: beat.text,
     heartbeatUnit: beat.unit,
-    rateLimit: positive(consumer.rate_limit_bps),
+    rateLimit: countText(consumer.rate_limit_bps),
   };
 }
 
@@ -242,18 +241,19 @@ const START: Record<ConsumerForm['deliver'], string> = {
 
 /** What the consumer will do, in plain sentences. */
 export function consumerSentence(form: ConsumerForm): string {
-  const at =
-    form.deliver === 'by_start_sequence' && form.startSeq
-      ? `Starts at sequence ${/^\d+$/.test(form.startSeq) ? count(form.startSeq) : form.startSeq}`
-      : form.deliver === 'by_start_time' && form.startTime
-        ? `Starts at ${form.startTime}`
-        : START[form.deliver];
+  const read = consumerReadings(form);
+  if (!allRead(read)) return NOT_READ_YET;
+  const seq = valueOf(read.startSeq);
+  const time = valueOf(read.startTime);
+  const at = seq ? `Starts at sequence ${count(seq)}` : time ? `Starts at ${timeWords(time, 'utc')}` : START[form.deliver];
   const what = form.filters.length ? `, only ${form.filters.join(', ')}` : '';
   const to = form.type === 'push' ? ` and is sent to ${form.deliverSubject || 'a subject'}` : '';
   if (form.ack === 'none') return `${at}${what}${to}. A message counts as done once it is delivered; a client that fails loses it.`;
-  const steps = backoffSteps(form.backoff);
-  const wait = steps.length ? steps.join(', then ') : durationWords(formToMs(Number(form.ackWait) || 0, form.ackWaitUnit));
-  const tries = form.maxDeliver ? `, ${count(amount(form.maxDeliver) || 0)} times at most` : '';
-  const out = form.maxAckPending ? ` At most ${count(amount(form.maxAckPending) || 0)} messages are out for ack at once.` : '';
+  const steps = valueOf(read.backoff);
+  const wait = steps ? durationsWords(steps) : durationWords(valueOf(read.ackWait) ?? 0);
+  const mostTries = valueOf(read.maxDeliver);
+  const mostOut = valueOf(read.maxAckPending);
+  const tries = mostTries ? `, ${count(mostTries)} times at most` : '';
+  const out = mostOut ? ` At most ${count(mostOut)} messages are out for ack at once.` : '';
   return `${at}${what}${to}. A message that is not acknowledged within ${wait} comes again${tries}.${out}`;
 }

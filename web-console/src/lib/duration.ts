@@ -1,3 +1,5 @@
+import { span } from './format';
+
 // Durations travel as the broker's strings ("72h", "1h30m0s", "250ms").
 
 const UNIT_MS: Record<string, number> = {
@@ -19,7 +21,9 @@ export function parseDuration(text: string | null | undefined): number | null {
   while (rest) {
     const match = /^(\d+(?:\.\d+)?)(ns|us|µs|ms|s|m|h)/.exec(rest);
     if (!match) return null;
-    total += Number(match[1]) * (UNIT_MS[match[2] as string] as number);
+    const ms = Number(match[1]) * (UNIT_MS[match[2] as string] as number);
+    // Rounded to nanoseconds: as binary fractions, 1.1 times 1000 is not 1100.
+    total += Number.isInteger(ms) ? ms : Math.round(ms * 1e6) / 1e6;
     rest = rest.slice(match[0].length);
   }
   return total;
@@ -45,28 +49,36 @@ const FORM_MS: Record<FormUnit, number> = {
   days: 86_400_000,
 };
 
-export function formToMs(value: number, unit: FormUnit): number {
-  return value * FORM_MS[unit];
+/** The largest unit that holds the duration without a fraction; null when even seconds need one. */
+export function wholeUnit(ms: number): { value: number; unit: FormUnit } | null {
+  const unit = (['days', 'hours', 'minutes', 'seconds'] as const).find((name) => ms >= FORM_MS[name] && ms % FORM_MS[name] === 0);
+  if (unit) return { value: ms / FORM_MS[unit], unit };
+  return ms === 0 ? { value: 0, unit: 'seconds' } : null;
 }
 
-/** The largest unit that holds the duration without a fraction. */
-export function msToForm(ms: number): { value: number; unit: FormUnit } {
-  for (const unit of ['days', 'hours', 'minutes'] as const) {
-    if (ms >= FORM_MS[unit] && ms % FORM_MS[unit] === 0) return { value: ms / FORM_MS[unit], unit };
-  }
-  return { value: ms / 1_000, unit: 'seconds' };
+/** A duration with a fraction of a second: "1.5 s", "250 ms", "1500 ns". */
+function fractionWords(ms: number): string {
+  if (ms > 1_000 && ms % 100 === 0) return `${ms / 1_000} s`;
+  return Number.isInteger(ms) ? `${ms} ms` : `${Math.round(ms * 1e6)} ns`;
 }
 
 /** In words for a sentence: "30 days", "2 minutes". */
 export function durationWords(ms: number): string {
-  const { value, unit } = msToForm(ms);
-  return `${value} ${value === 1 ? unit.slice(0, -1) : unit}`;
+  const found = wholeUnit(ms);
+  return found ? `${found.value} ${found.value === 1 ? found.unit.slice(0, -1) : found.unit}` : fractionWords(ms);
 }
 
-/** Short, for facts: "7 d", "2 min". */
+/** Short and exact, for settings: "7 d", "2 min". */
 export function durationShort(text: string | null | undefined): string {
   const ms = parseDuration(text);
   if (ms === null) return '–';
-  const { value, unit } = msToForm(ms);
-  return `${value} ${{ seconds: 's', minutes: 'min', hours: 'h', days: 'd' }[unit]}`;
+  const found = wholeUnit(ms);
+  return found ? `${found.value} ${{ seconds: 's', minutes: 'min', hours: 'h', days: 'd' }[found.unit]}` : fractionWords(ms);
+}
+
+/** Rounded, for a time that the broker measured: "65 ms", "4 s", "2 h 5 min". */
+export function elapsedShort(text: string): string {
+  const ms = parseDuration(text);
+  if (ms === null) return '–';
+  return ms < 1_000 ? `${Math.max(1, Math.floor(ms))} ms` : span(ms);
 }

@@ -20,3 +20,8 @@ export function textProps<Values extends Record<string, unknown>>(form: UseFormR
     error: form.errors[path],
   };
 }
+
+/** What a size or duration field needs of a Mantine form for the unit beside its text. */
+export function unitProps<Values extends Record<string, unknown>, Path extends keyof Values & string>(form: UseFormReturnType<Values>, path: Path) {
+  return { unit: form.values[path], onUnit: (unit: Values[Path]) => form.setFieldValue(path, unit as never) };
+}

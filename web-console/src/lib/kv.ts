@@ -1,4 +1,5 @@
 import type { KvEntry } from '../api/types';
+import { layOutJson } from './json-layout';
 
 /** Why text is not a key; null when it is one. */
 export function keyProblem(key: string): string | null {
@@ -17,15 +18,16 @@ export function valueProblem(value: string): string | null {
 
 /** JSON as people read it; null for other text. */
 export function prettyJson(text: string): string | null {
-  if (!/^\s*[[{]/.test(text)) return null;
-  try {
-    return JSON.stringify(JSON.parse(text), null, 2);
-  } catch {
-    return null;
-  }
+  return /^\s*[[{]/.test(text) ? layOutJson(text) : null;
 }
 
 /** The value as text; null where its bytes are none. */
 export function entryText(entry: KvEntry): string | null {
   return entry.encoding === 'utf8' ? entry.value : null;
+}
+
+/** How the lines of a value end. A text area turns every end into LF, so an editor has to put them back. */
+export function lineEnd(text: string): '\n' | '\r\n' | 'mixed' {
+  if (!text.includes('\r')) return '\n';
+  return /[\r\n]/.test(text.replaceAll('\r\n', '')) ? 'mixed' : '\r\n';
 }

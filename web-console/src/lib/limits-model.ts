@@ -1,11 +1,11 @@
 import type { Account, AccountPatch } from '../api/types';
-import { amount } from './amount';
 import { jetStream } from './account-words';
-import { bytesToSize, SIZE_UNITS, type SizeUnit, sizeToBytes } from './size';
+import { readCount } from './typed/count';
+import { problemOf, type Reading, valueOf } from './typed/reading';
+import { readSize, sizeField, type SizeUnit } from './typed/size';
 
 export type LimitField =
   | 'connections'
-  | 'leaf_nodes'
   | 'subscriptions'
   | 'payload_bytes'
   | 'imports'
@@ -27,12 +27,11 @@ export interface LimitRow {
 
 export const LIMITS: readonly LimitRow[] = [
   { field: 'connections', name: 'Connections', effect: 'New clients are refused.', size: false },
-  { field: 'leaf_nodes', name: 'Leaf nodes', effect: 'New leaf nodes are refused.', size: false },
   { field: 'subscriptions', name: 'Subscriptions', effect: 'New subscriptions are refused.', size: false },
   { field: 'payload_bytes', name: 'Largest message', effect: 'The publisher is disconnected.', size: true },
   { field: 'js.storage_bytes', name: 'Storage on file', effect: 'Publishing to file streams is refused.', size: true },
   { field: 'js.memory_bytes', name: 'Storage in memory', effect: 'Publishing to memory streams is refused.', size: true },
-  { field: 'js.streams', name: 'Streams', effect: 'New streams are refused.', size: false },
+  { field: 'js.streams', name: 'Streams', effect: 'New streams and buckets are refused.', size: false },
   { field: 'js.consumers', name: 'Consumers', effect: 'New consumers are refused.', size: false },
   { field: 'js.max_ack_pending', name: 'Out for ack, a consumer', effect: 'Larger values are refused.', size: false },
   { field: 'js.storage_max_stream_bytes', name: 'Largest stream on file', effect: 'Larger streams are refused.', size: true },
@@ -74,24 +73,18 @@ export interface LimitForm {
 }
 
 export function toLimitForm(value: number, size: boolean): LimitForm {
-  if (value < 0) return { text: '', unit: 'MB' };
-  if (!size) return { text: String(value), unit: 'B' };
-  const found = bytesToSize(value);
-  return { text: String(found.value), unit: found.unit };
+  if (size) return sizeField(value, 'MB');
+  return { text: value < 0 || !Number.isSafeInteger(value) ? '' : String(value), unit: 'B' };
 }
 
-export function limitValue(form: LimitForm, size: boolean): number {
-  const value = amount(form.text);
-  if (value === null) return -1;
-  return size ? sizeToBytes(value, form.unit) : value;
+function readLimit(form: LimitForm, size: boolean): Reading<number> {
+  return size ? readSize(form.text, form.unit) : readCount(form.text);
 }
 
 export function limitProblem(form: LimitForm, { field, size }: Pick<LimitRow, 'field' | 'size'>): string | null {
-  const value = amount(form.text);
-  if (value === null) return null;
-  if (value === 0 && ZERO_IS_NONE.includes(field)) return '0 means no limit to the broker; leave it empty for that.';
-  if (Number.isNaN(value) || value < 0) return `${form.text} is not a limit; leave it empty for none.`;
-  return size || Number.isInteger(value) ? null : `${form.text} is not a whole number.`;
+  const reading = readLimit(form, size);
+  if (valueOf(reading) === 0 && ZERO_IS_NONE.includes(field)) return '0 means no limit to the broker; leave it empty for that.';
+  return problemOf(reading) ?? null;
 }
 
 /** The patch of the limits that differ. */
@@ -99,8 +92,9 @@ export function limitsPatch(account: Account, forms: Record<LimitField, LimitFor
   const limits: Record<string, unknown> = {};
   const js: Record<string, unknown> = {};
   for (const row of LIMITS) {
-    const next = limitValue(forms[row.field], row.size);
-    if (next === limitOf(account, row.field)) continue;
+    const limit = (form: LimitForm) => valueOf(readLimit(form, row.size)) ?? -1;
+    const next = limit(forms[row.field]);
+    if (next === limit(toLimitForm(limitOf(account, row.field), row.size))) continue;
     const [group, name] = row.field.split('.');
     if (name) js[name] = next;
     else limits[group as string] = next;
@@ -108,5 +102,3 @@ export function limitsPatch(account: Account, forms: Record<LimitField, LimitFor
   if (Object.keys(js).length) limits.jetstream = js;
   return Object.keys(limits).length ? { limits } : {};
 }
-
-export const LIMIT_UNITS = SIZE_UNITS;

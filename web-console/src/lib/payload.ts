@@ -1,4 +1,5 @@
 import type { Message } from '../api/types';
+import { layOutJson } from './json-layout';
 
 export type PayloadView = 'JSON' | 'Text' | 'Hex';
 
@@ -10,19 +11,13 @@ export function payloadBytes(payload: Message['payload']): Uint8Array {
 }
 
 export function payloadText(payload: Message['payload']): string {
-  return payload.encoding === 'utf8' ? payload.data : new TextDecoder().decode(payloadBytes(payload));
+  return payload.encoding === 'utf8' ? payload.data : new TextDecoder('utf-8', { ignoreBOM: true }).decode(payloadBytes(payload));
 }
 
 /** Indented JSON, or null when the payload is not JSON (or is cut off). */
 export function payloadJson(payload: Message['payload']): string | null {
   if (payload.encoding !== 'utf8' || payload.truncated) return null;
-  const text = payload.data.trim();
-  if (!/^[[{"\d-]|^(true|false|null)$/.test(text)) return null;
-  try {
-    return JSON.stringify(JSON.parse(text), null, 2);
-  } catch {
-    return null;
-  }
+  return layOutJson(payload.data);
 }
 
 /** Offset, sixteen bytes, and the printable characters of each line. */
@@ -43,8 +38,8 @@ export function preview(payload: Message['payload']): string {
   return hexDump(payloadBytes(payload).subarray(0, 16)).slice(8, 55).trim();
 }
 
-/** The view that shows most of it. */
-export function bestView(payload: Message['payload']): PayloadView {
-  if (payloadJson(payload) !== null) return 'JSON';
+/** The view that shows most of a payload; `json` is its `payloadJson`. */
+export function bestView(payload: Message['payload'], json = payloadJson(payload)): PayloadView {
+  if (json !== null) return 'JSON';
   return payload.encoding === 'utf8' ? 'Text' : 'Hex';
 }

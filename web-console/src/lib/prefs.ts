@@ -1,5 +1,6 @@
 import { useSyncExternalStore } from 'react';
 import type { Zone } from './format';
+import type { Clock } from './typed/time';
 
 /** Choices a person made in this browser. No secret and no data of an account goes in here. */
 export interface Prefs {
@@ -41,6 +42,11 @@ export function setPrefs(change: Partial<Prefs>): void {
     // A browser that stores nothing keeps the choice until the page is closed.
   }
   for (const listener of listeners) listener();
+}
+
+/** The present and the chosen zone, for reading a typed time. */
+export function currentClock(): Clock {
+  return { zone: current.zone, now: Date.now() };
 }
 
 export function usePrefs(): Prefs {

@@ -1,6 +1,8 @@
 import type { ApiTokenCreate, TokenScope } from '../api/types';
-import { type FormUnit, formToMs, toDuration } from './duration';
+import { type FormUnit, toDuration } from './duration';
 import { slugProblem } from './roles';
+import { readDuration } from './typed/duration';
+import { problemOf, required, valueOf } from './typed/reading';
 
 /** What a token may be given, as rows of read and write. */
 export const SCOPE_ROWS: readonly { what: string; read: TokenScope | null; write: TokenScope | null }[] = [
@@ -46,10 +48,15 @@ export function cidrProblem(text: string): string | null {
 }
 
 export function lifeProblem(life: string, unit: FormUnit, mostDays: number): string | null {
-  const value = Number(life);
-  if (!Number.isFinite(value) || value <= 0) return `${life || 'Nothing'} is not a lifetime.`;
-  if (formToMs(value, unit) > formToMs(mostDays, 'days')) return `${mostDays} days at most.`;
-  return formToMs(value, unit) < 60_000 ? 'A minute at least.' : null;
+  const reading = required(readDuration(life, unit), 'A lifetime is needed.');
+  if (reading.state !== 'value') return problemOf(reading) ?? null;
+  if (reading.value > mostDays * 86_400_000) return `${mostDays} days at most.`;
+  return reading.value < 60_000 ? 'A minute at least.' : null;
+}
+
+/** The API's form of a lifetime that `lifeProblem` has passed. */
+export function lifeDuration(life: string, unit: FormUnit): string {
+  return toDuration(valueOf(readDuration(life, unit)) ?? 0);
 }
 
 export function tokenErrors(form: TokenForm, taken: readonly string[]): TokenErrors {
@@ -74,7 +81,7 @@ export function toToken(form: TokenForm): ApiTokenCreate {
     scopes: scopesOf(form),
     ...(form.projects.length ? { project_ids: form.projects } : {}),
     ...(form.cidrs.length ? { cidrs: form.cidrs } : {}),
-    expires_in: toDuration(formToMs(Number(form.life), form.lifeUnit)),
+    expires_in: lifeDuration(form.life, form.lifeUnit),
   };
 }
 

@@ -2,6 +2,8 @@ import type { Account, Export, ExportCreate, Import, ImportCreate } from '../api
 import { shortKey } from './format';
 import { slugProblem } from './roles';
 import { subjectProblem } from './subject';
+import { readCount, readPercent } from './typed/count';
+import { problemOf, valueOf } from './typed/reading';
 
 export interface ExportForm {
   name: string;
@@ -55,15 +57,18 @@ export function exportErrors(form: ExportForm, taken: readonly string[]): Export
   if (name) errors.name = name;
   const subject = subjectProblem(form.subject);
   if (subject) errors.subject = subject;
-  if (form.position) {
-    const at = Number(form.position);
+  const position = readCount(form.position);
+  const at = valueOf(position);
+  if (at !== null) {
     const token = form.subject.split('.')[at - 1];
-    if (!Number.isInteger(at) || at < 1) errors.position = `${form.position} is not a place, counted from 1.`;
+    if (at < 1) errors.position = 'Places are counted from 1.';
     else if (token !== '*') errors.position = `Token ${at} of ${form.subject || 'the subject'} is ${token ?? 'not there'}; it has to be *.`;
+  } else if (position.state !== 'empty') {
+    errors.position = problemOf(position);
   }
-  if (form.type === 'service' && form.sampling) {
-    const share = Number(form.sampling);
-    if (!(share >= 0 && share <= 100)) errors.sampling = `${form.sampling} is not a share from 0 to 100.`;
+  const sampling = readPercent(form.sampling);
+  if (form.type === 'service' && sampling.state !== 'empty') {
+    if (sampling.state !== 'value') errors.sampling = problemOf(sampling);
     const latency = subjectProblem(form.latencySubject);
     if (latency) errors.latencySubject = latency;
   }
@@ -72,6 +77,7 @@ export function exportErrors(form: ExportForm, taken: readonly string[]): Export
 
 export function toExport(form: ExportForm): ExportCreate {
   const service = form.type === 'service';
+  const sampling = valueOf(readPercent(form.sampling));
   return {
     name: form.name,
     subject: form.subject,
@@ -79,8 +85,8 @@ export function toExport(form: ExportForm): ExportCreate {
     description: form.description,
     ...(service ? { response_type: form.response, allow_trace: form.trace } : {}),
     token_required: form.tokenRequired,
-    account_token_position: form.position ? Number(form.position) : 0,
-    ...(service ? { service_latency: form.sampling ? { sampling: Number(form.sampling), subject: form.latencySubject } : null } : {}),
+    account_token_position: valueOf(readCount(form.position)) ?? 0,
+    ...(service ? { service_latency: sampling === null ? null : { sampling, subject: form.latencySubject } } : {}),
     advertise: form.advertise,
   };
 }

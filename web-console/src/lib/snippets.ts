@@ -1,5 +1,5 @@
 import type { CodeLanguage } from './highlight';
-import { shell } from './code-tabs';
+import { natsCommand, shell } from './shell';
 
 export type Act = 'publish' | 'consume' | 'request';
 export const LANGUAGES = ['CLI', 'Java', 'JavaScript', 'Go', 'Python'] as const;
@@ -41,19 +41,27 @@ export function exampleSubject(filter: string | undefined): string {
     .join('.');
 }
 
-export function contextCommand(input: SnippetInput): string {
-  return `nats context save ${shell(input.user)} --server ${shell(input.url)} --creds ./${shell(input.creds)} --select`;
+/** Saves a context. The path is absolute, because the CLI stores it as given and uses it from any folder. */
+export function contextCommand({ url, creds, user }: Pick<SnippetInput, 'url' | 'creds' | 'user'>): string {
+  const context = user.replace(/[^A-Za-z0-9_-]+/g, '-').replace(/^-+/, '') || 'penstock';
+  return `nats context save ${context} --server ${shell(url)} --creds "$PWD"/${shell(creds)} --select`;
+}
+
+/** The input for use between the quotes of a string literal. The escapes are those of all four languages. */
+function escaped(input: SnippetInput, quote: '"' | "'"): SnippetInput {
+  const escape = (text: string) => JSON.stringify(text).slice(1, -1).replaceAll("'", quote === '"' ? "'" : "\\'");
+  const { url, creds, user, stream, consumer, subject } = input;
+  return { url: escape(url), creds: escape(creds), user: escape(user), stream: stream && escape(stream), consumer: consumer && escape(consumer), subject: escape(subject) };
 }
 
 function cli(act: Act, s: SnippetInput): string {
   const context = `# once\n${contextCommand(s)}\n\n`;
-  if (act === 'publish') return `${context}nats pub ${shell(s.subject)} '{"id":1}'`;
+  if (act === 'publish') return `${context}${natsCommand('pub', [s.subject, '{"id":1}'])}`;
   if (act === 'request') return `${context}# in one terminal: answers\nnats reply help.me 'on my way'\n\n# in another: asks and waits\nnats request help.me 'hello'`;
-  if (s.stream && s.consumer) return `${context}nats consumer next ${s.stream} ${s.consumer} --count 10 --ack`;
-  if (s.stream) {
-    return `${context}nats consumer add ${s.stream} worker --pull --ack=explicit --defaults\nnats consumer next ${s.stream} worker --count 10 --ack`;
-  }
-  return `${context}nats sub ${shell(s.subject)}`;
+  if (!s.stream) return `${context}${natsCommand('sub', [s.subject])}`;
+  const next = natsCommand('consumer next', [s.stream, s.consumer ?? 'worker'], ['--count 10 --ack']);
+  if (s.consumer) return `${context}${next}`;
+  return `${context}${natsCommand('consumer add', [s.stream, 'worker'], ['--pull --ack=explicit --defaults'])}\n${next}`;
 }
 
 function java(act: Act, s: SnippetInput): string {
@@ -246,12 +254,12 @@ export function snippet(language: Language, act: Act, input: SnippetInput): Snip
     case 'CLI':
       return { language: 'shell', install, text: cli(act, input) };
     case 'Java':
-      return { language: 'java', install, text: java(act, input) };
+      return { language: 'java', install, text: java(act, escaped(input, '"')) };
     case 'JavaScript':
-      return { language: 'javascript', install, text: javascript(act, input) };
+      return { language: 'javascript', install, text: javascript(act, escaped(input, "'")) };
     case 'Go':
-      return { language: 'go', install, text: go(act, input) };
+      return { language: 'go', install, text: go(act, escaped(input, '"')) };
     case 'Python':
-      return { language: 'python', install, text: python(act, input) };
+      return { language: 'python', install, text: python(act, escaped(input, '"')) };
   }
 }

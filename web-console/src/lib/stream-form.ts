@@ -1,9 +1,13 @@
-import { amount, amountProblem, sequenceProblem, timeProblem, wholeProblem } from './amount';
-import { type FormUnit, formToMs } from './duration';
+import { durationWords, type FormUnit } from './duration';
 import { pairsProblem } from './pairs';
-import type { SizeUnit } from './size';
-import { nameProblem, subjectProblem } from './subject';
+import { currentClock } from './prefs';
 import type { Replicas } from './replicas';
+import { nameProblem, subjectProblem } from './subject';
+import { readCount, readSequence } from './typed/count';
+import { readDuration } from './typed/duration';
+import { aboveZero, problemOf, problemsOf, valueOf } from './typed/reading';
+import { readSize, type SizeUnit } from './typed/size';
+import { readTime } from './typed/time';
 
 /** One stream that is mirrored or sourced from, as typed. */
 export interface SourceForm {
@@ -134,16 +138,34 @@ function sourceProblem(source: SourceForm): string | undefined {
   if (source.startSeq && source.startTime) return `${source.name} starts at a sequence or at a time, not both.`;
   const transform = source.transforms.split('\n').find((line) => line.trim() !== '' && line.trim().split(/\s+/).length !== 2);
   return (
-    sequenceProblem(source.startSeq) ??
-    timeProblem(source.startTime) ??
+    problemOf(readSequence(source.startSeq)) ??
+    problemOf(readTime(source.startTime, currentClock())) ??
     (source.filter ? (subjectProblem(source.filter) ?? undefined) : undefined) ??
     (transform === undefined ? undefined : `${transform.trim()} is not a subject and its new form, parted by a space.`)
   );
 }
 
+/** The amounts of the form, read from their text. */
+export function streamReadings(form: StreamForm) {
+  return {
+    maxAge: aboveZero(readDuration(form.maxAge, form.maxAgeUnit), 'An age'),
+    maxBytes: aboveZero(readSize(form.maxBytes, form.maxBytesUnit), 'A size'),
+    maxMsgs: aboveZero(readCount(form.maxMsgs), 'A number of messages'),
+    maxMsgsPerSubject: aboveZero(readCount(form.maxMsgsPerSubject), 'A number of messages'),
+    maxMsgSize: aboveZero(readSize(form.maxMsgSize, form.maxMsgSizeUnit), 'A size'),
+    maxConsumers: aboveZero(readCount(form.maxConsumers), 'A number of consumers'),
+    dupWindow: aboveZero(readDuration(form.dupWindow, form.dupWindowUnit), 'A window'),
+    markerTtl: aboveZero(readDuration(form.markerTtl, form.markerTtlUnit), 'A time'),
+    firstSeq: readSequence(form.firstSeq),
+    limitAckPending: aboveZero(readCount(form.limitAckPending), 'A number of messages'),
+    limitInactive: aboveZero(readDuration(form.limitInactive, form.limitInactiveUnit), 'A time'),
+  };
+}
+
 /** Reasons by field; an empty object means that the form can be sent. */
 export function streamErrors(form: StreamForm): StreamErrors {
-  const errors: StreamErrors = {};
+  const read = streamReadings(form);
+  const errors: StreamErrors = problemsOf(read);
   const note = (field: keyof StreamForm, reason: string | null | undefined) => {
     if (reason) errors[field] = reason;
   };
@@ -157,28 +179,14 @@ export function streamErrors(form: StreamForm): StreamErrors {
   for (const source of form.sources) note('sources', sourceProblem(source));
   if (form.transformSrc) note('transformSrc', subjectProblem(form.transformSrc));
   if (form.transformSrc && !form.transformDest) note('transformDest', 'The new form of the subject is needed.');
-  note('maxAge', amountProblem(form.maxAge, 'An age', false));
-  note('maxBytes', amountProblem(form.maxBytes, 'A size', false));
-  note('maxMsgs', amountProblem(form.maxMsgs, 'A number of messages', true));
-  note('maxMsgsPerSubject', amountProblem(form.maxMsgsPerSubject, 'A number of messages', true));
-  note('maxMsgSize', amountProblem(form.maxMsgSize, 'A size', false));
-  note('maxConsumers', amountProblem(form.maxConsumers, 'A number of consumers', true));
-  note('dupWindow', amountProblem(form.dupWindow, 'A window', false));
-  note('markerTtl', amountProblem(form.markerTtl, 'A time', false));
-  if (form.markerTtl && !form.allowMsgTtl) note('markerTtl', 'Markers need “Messages may carry a time to live”.');
-  if (form.discardPerSubject && (form.discard !== 'new' || form.maxMsgsPerSubject.trim() === '')) {
+  if (valueOf(read.markerTtl) && !form.allowMsgTtl) note('markerTtl', 'Markers need “Messages may carry a time to live”.');
+  if (form.discardPerSubject && (form.discard !== 'new' || read.maxMsgsPerSubject.state === 'empty')) {
     note('discardPerSubject', 'Refusing by subject needs “Refuse new ones” and a number of messages a subject.');
   }
-  note('firstSeq', sequenceProblem(form.firstSeq));
   if (form.republishSrc && !form.republishDest) note('republishDest', 'The subject to publish again on is needed.');
-  note('limitAckPending', wholeProblem(form.limitAckPending, 1));
-  note('limitInactive', amountProblem(form.limitInactive, 'A time', false));
-  const age = amount(form.maxAge);
-  const window = amount(form.dupWindow);
-  if (age && window && !errors.maxAge && !errors.dupWindow) {
-    if (formToMs(window, form.dupWindowUnit) > formToMs(age, form.maxAgeUnit)) {
-      note('dupWindow', `${window} ${form.dupWindowUnit} is longer than the oldest age, ${age} ${form.maxAgeUnit}.`);
-    }
-  }
+  const age = valueOf(read.maxAge);
+  const window = valueOf(read.dupWindow);
+  if (age && window && window > age) note('dupWindow', `${durationWords(window)} is longer than the oldest age, ${durationWords(age)}.`);
+  if (form.persist === 'async' && form.replicas !== '1') note('persist', 'Writing soon after needs one replica.');
   return errors;
 }

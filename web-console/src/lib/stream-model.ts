@@ -1,12 +1,16 @@
 import type { Stream, StreamCreate, StreamPatch } from '../api/types';
-import { amount } from './amount';
 import { type Change, changesOf, toPatch as patchOf } from './changes';
-import { durationWords, type FormUnit, formToMs, msToForm, parseDuration, toDuration } from './duration';
+import { durationWords, toDuration } from './duration';
 import { bytes, count } from './format';
 import { pairsFrom, pairsText } from './pairs';
+import { currentClock } from './prefs';
 import { replicasOf } from './replicas';
-import { bytesToSize, type SizeUnit, sizeToBytes } from './size';
-import { EMPTY_STREAM, type SourceForm, type StreamForm } from './stream-form';
+import { EMPTY_STREAM, type SourceForm, type StreamForm, streamReadings } from './stream-form';
+import { countText, readSequence } from './typed/count';
+import { durationField } from './typed/duration';
+import { allRead, NOT_READ_YET, valueOf } from './typed/reading';
+import { sizeField } from './typed/size';
+import { readTime } from './typed/time';
 
 export { EMPTY_STREAM, type StreamErrors, streamErrors, type StreamForm } from './stream-form';
 export type { Change } from './changes';
@@ -19,10 +23,12 @@ function toSource(form: SourceForm): Source {
     .map((line) => line.trim().split(/\s+/))
     .filter((words) => words.length === 2)
     .map(([src = '', dest = '']) => ({ src, dest }));
+  const seq = valueOf(readSequence(form.startSeq));
+  const time = valueOf(readTime(form.startTime, currentClock()));
   return {
     name: form.name,
-    ...(form.startSeq ? { opt_start_seq: form.startSeq.trim() } : {}),
-    ...(form.startTime ? { opt_start_time: form.startTime.trim() } : {}),
+    ...(seq ? { opt_start_seq: seq } : {}),
+    ...(time ? { opt_start_time: time } : {}),
     ...(form.filter ? { filter_subject: form.filter } : {}),
     ...(transforms.length ? { subject_transforms: transforms } : {}),
     ...(form.externalApi ? { external: { api: form.externalApi, ...(form.externalDeliver ? { deliver: form.externalDeliver } : {}) } } : {}),
@@ -42,11 +48,14 @@ function fromSource(source: Source): SourceForm {
 }
 
 function extras(form: StreamForm): Partial<StreamCreate> {
-  const inactive = amount(form.limitInactive);
-  const ackPending = amount(form.limitAckPending);
-  const marker = amount(form.markerTtl);
+  const read = streamReadings(form);
+  const consumers = valueOf(read.maxConsumers);
+  const firstSeq = valueOf(read.firstSeq);
+  const inactive = valueOf(read.limitInactive);
+  const ackPending = valueOf(read.limitAckPending);
+  const marker = valueOf(read.markerTtl);
   const limits = {
-    ...(inactive === null ? {} : { inactive_threshold: toDuration(formToMs(inactive, form.limitInactiveUnit)) }),
+    ...(inactive === null ? {} : { inactive_threshold: toDuration(inactive) }),
     ...(ackPending === null ? {} : { max_ack_pending: ackPending }),
   };
   const placement = {
@@ -61,13 +70,13 @@ function extras(form: StreamForm): Partial<StreamCreate> {
     ...(form.mirror ? { mirror: toSource(form.mirror) } : {}),
     ...(form.sources.length ? { sources: form.sources.map(toSource) } : {}),
     ...(form.transformDest ? { subject_transform: { src: form.transformSrc, dest: form.transformDest } } : {}),
-    ...(form.maxConsumers.trim() ? { max_consumers: amount(form.maxConsumers) ?? -1 } : {}),
+    ...(consumers ? { max_consumers: consumers } : {}),
     ...set('discard_new_per_subject', form.discardPerSubject),
     ...set('allow_msg_ttl', form.allowMsgTtl),
-    ...(marker === null ? {} : { subject_delete_marker_ttl: toDuration(formToMs(marker, form.markerTtlUnit)) }),
+    ...(marker === null ? {} : { subject_delete_marker_ttl: toDuration(marker) }),
     ...given('placement', placement),
     ...(form.persist === 'async' ? { persist_mode: 'async' as const } : {}),
-    ...(form.firstSeq.trim() ? { first_seq: form.firstSeq.trim() } : {}),
+    ...(firstSeq ? { first_seq: firstSeq } : {}),
     ...set('no_ack', form.noAck),
     ...set('mirror_direct', form.mirrorDirect),
     ...set('allow_atomic', form.allowAtomic),
@@ -84,12 +93,13 @@ function extras(form: StreamForm): Partial<StreamCreate> {
 
 /** The configuration of the whole form, with the broker's words for "no limit". */
 export function toConfig(form: StreamForm): StreamCreate {
-  const age = amount(form.maxAge);
-  const size = amount(form.maxBytes);
-  const messages = amount(form.maxMsgs);
-  const perSubject = amount(form.maxMsgsPerSubject);
-  const largest = amount(form.maxMsgSize);
-  const window = amount(form.dupWindow);
+  const read = streamReadings(form);
+  const age = valueOf(read.maxAge);
+  const size = valueOf(read.maxBytes);
+  const messages = valueOf(read.maxMsgs);
+  const perSubject = valueOf(read.maxMsgsPerSubject);
+  const largest = valueOf(read.maxMsgSize);
+  const window = valueOf(read.dupWindow);
   return {
     name: form.name,
     description: form.description,
@@ -97,13 +107,13 @@ export function toConfig(form: StreamForm): StreamCreate {
     retention: form.retention,
     storage: form.storage,
     num_replicas: Number(form.replicas),
-    max_age: age === null ? '0s' : toDuration(formToMs(age, form.maxAgeUnit)),
-    max_bytes: size === null ? -1 : sizeToBytes(size, form.maxBytesUnit),
+    max_age: age === null ? '0s' : toDuration(age),
+    max_bytes: size ?? -1,
     max_msgs: messages ?? -1,
     max_msgs_per_subject: perSubject ?? -1,
-    max_msg_size: largest === null ? -1 : sizeToBytes(largest, form.maxMsgSizeUnit),
+    max_msg_size: largest ?? -1,
     discard: form.discard,
-    ...(window === null ? {} : { duplicate_window: toDuration(formToMs(window, form.dupWindowUnit)) }),
+    ...(window === null ? {} : { duplicate_window: toDuration(window) }),
     compression: form.compress ? 's2' : 'none',
     allow_direct: form.allowDirect,
     allow_rollup_hdrs: form.allowRollup,
@@ -132,24 +142,12 @@ function ownMetadata(map: Record<string, string> | undefined): Record<string, st
 }
 
 export function fromStream(stream: Stream): StreamForm {
-  const limit = (value: number | undefined) => (value === undefined || value < 0 ? '' : String(value));
-  const span = (text: string | undefined, fallback: FormUnit) => {
-    const ms = parseDuration(text) ?? 0;
-    if (ms === 0) return { value: '', unit: fallback };
-    const found = msToForm(ms);
-    return { value: String(found.value), unit: found.unit };
-  };
-  const size = (value: number, fallback: SizeUnit) => {
-    if (value < 0) return { value: '', unit: fallback };
-    const found = bytesToSize(value);
-    return { value: String(found.value), unit: found.unit };
-  };
-  const age = span(stream.max_age, 'days');
-  const window = span(stream.duplicate_window, 'minutes');
-  const marker = span(stream.subject_delete_marker_ttl, 'minutes');
-  const inactive = span(stream.consumer_limits?.inactive_threshold, 'minutes');
-  const maxBytes = size(stream.max_bytes, 'GB');
-  const largest = size(stream.max_msg_size, 'MB');
+  const age = durationField(stream.max_age, 'days');
+  const window = durationField(stream.duplicate_window, 'minutes');
+  const marker = durationField(stream.subject_delete_marker_ttl, 'minutes');
+  const inactive = durationField(stream.consumer_limits?.inactive_threshold, 'minutes');
+  const maxBytes = sizeField(stream.max_bytes, 'GB');
+  const largest = sizeField(stream.max_msg_size, 'MB');
   return {
     name: stream.name,
     description: stream.description ?? '',
@@ -160,17 +158,17 @@ export function fromStream(stream: Stream): StreamForm {
     transformSrc: stream.subject_transform?.src ?? '',
     transformDest: stream.subject_transform?.dest ?? '',
     retention: stream.retention,
-    maxAge: age.value,
+    maxAge: age.text,
     maxAgeUnit: age.unit,
-    maxBytes: maxBytes.value,
+    maxBytes: maxBytes.text,
     maxBytesUnit: maxBytes.unit,
-    maxConsumers: limit(stream.max_consumers),
-    maxMsgs: limit(stream.max_msgs),
-    maxMsgsPerSubject: limit(stream.max_msgs_per_subject),
-    maxMsgSize: largest.value,
+    maxConsumers: countText(stream.max_consumers),
+    maxMsgs: countText(stream.max_msgs),
+    maxMsgsPerSubject: countText(stream.max_msgs_per_subject),
+    maxMsgSize: largest.text,
     maxMsgSizeUnit: largest.unit,
     discard: stream.discard,
-    dupWindow: window.value,
+    dupWindow: window.text,
     dupWindowUnit: window.unit,
     storage: stream.storage,
     compress: stream.compression === 's2',
@@ -181,7 +179,7 @@ export function fromStream(stream: Stream): StreamForm {
     protect: stream.deletion_protection,
     discardPerSubject: stream.discard_new_per_subject ?? false,
     allowMsgTtl: stream.allow_msg_ttl ?? false,
-    markerTtl: marker.value,
+    markerTtl: marker.text,
     markerTtlUnit: marker.unit,
     replicas: replicasOf(stream.num_replicas),
     placementCluster: stream.placement?.cluster ?? '',
@@ -198,8 +196,8 @@ export function fromStream(stream: Stream): StreamForm {
     republishDest: stream.republish?.dest ?? '',
     republishHeaders: stream.republish?.headers_only ?? false,
     sealed: stream.sealed ?? false,
-    limitAckPending: stream.consumer_limits?.max_ack_pending ? String(stream.consumer_limits.max_ack_pending) : '',
-    limitInactive: inactive.value,
+    limitAckPending: countText(stream.consumer_limits?.max_ack_pending),
+    limitInactive: inactive.text,
     limitInactiveUnit: inactive.unit,
   };
 }
@@ -227,12 +225,14 @@ export function oneWay(list: readonly Change[]): Change[] {
 
 /** What the stream will do, in one or two plain sentences. */
 export function streamSentence(form: StreamForm): string {
-  const age = amount(form.maxAge);
-  const size = amount(form.maxBytes);
-  const messages = amount(form.maxMsgs);
+  const read = streamReadings(form);
+  if (!allRead(read)) return NOT_READ_YET;
+  const age = valueOf(read.maxAge);
+  const size = valueOf(read.maxBytes);
+  const messages = valueOf(read.maxMsgs);
   const bounds = [
-    age ? durationWords(formToMs(age, form.maxAgeUnit)) : null,
-    size ? bytes(sizeToBytes(size, form.maxBytesUnit)) : null,
+    age ? durationWords(age) : null,
+    size ? bytes(size) : null,
     messages ? `${count(messages)} messages` : null,
   ].filter((bound) => bound !== null);
   const list = bounds.length > 1 ? `${bounds.slice(0, -1).join(', ')} or ${bounds[bounds.length - 1]}` : bounds[0];

@@ -4,6 +4,12 @@ import { durationShort, parseDuration } from './duration';
 import { big, bytes, count } from './format';
 import { quorum } from './quorum';
 
+/** True for the stream that keeps a KV or object bucket, which is listed with the buckets. */
+export function keepsBucket({ name, subjects }: Pick<Stream, 'name' | 'subjects'>): boolean {
+  if (name.startsWith('KV_')) return subjects.includes(`$KV.${name.slice(3)}.>`);
+  return name.startsWith('OBJ_') && subjects.includes(`$O.${name.slice(4)}.M.>`);
+}
+
 /** "limits, 7 d", "work queue". */
 export function retentionWords(stream: Stream): string {
   const age = parseDuration(stream.max_age) ? `, ${durationShort(stream.max_age)}` : '';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { closest, nameProblem, subjectProblem, subjectsOverlap } from './subject';
+import { closest, nameProblem, subjectHint, subjectProblem, subjectsOverlap } from './subject';
 
 describe('subjects', () => {
   it.each([
@@ -23,10 +23,21 @@ describe('subjects', () => {
   });
 });
 
+describe('hints', () => {
+  it.each([
+    ['a.>;b.*', ['a.>', 'b.*']],
+    ['"a.>"', ['a.>']],
+    ['orders*', ['orders.*']],
+    ['orders.#', ['orders.>']],
+    ['orders/+/new', ['orders.*.new']],
+  ])('%s was probably meant as %j', (subject, instead) => expect(subjectHint(subject)?.instead).toEqual(instead));
+  it.each(['orders.>', '*.eu.*', '$KV.a.b/c', 'c#.jobs', 'eu.{{partition(3,1)}}', ''])('%j gets none', (subject) => expect(subjectHint(subject)).toBeNull());
+});
+
 describe('names', () => {
   it('takes what broker and API both take', () => {
-    expect(nameProblem('ORDERS_v2-a')).toBeNull();
-    for (const name of ['', 'a.b', 'a b', 'a*']) expect(nameProblem(name)).not.toBeNull();
+    for (const name of ['ORDERS_v2-a', 'Aufträge', 'a:b+c']) expect(nameProblem(name)).toBeNull();
+    for (const name of ['', 'a.b', 'a b', 'a*', 'a/b', 'a\0', 'ä'.repeat(128)]) expect(nameProblem(name)).not.toBeNull();
   });
   it('finds the nearest name, and none when all are far', () => {
     expect(closest('ordr', ['PAYMENTS', 'ORDERS'])).toBe('ORDERS');

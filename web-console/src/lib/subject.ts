@@ -24,13 +24,39 @@ export function subjectsOverlap(a: string, b: string): boolean {
   }
 }
 
-export const NAME_RULE = /^[A-Za-z0-9_-]{1,255}$/;
+/** A valid subject that is very likely a slip, and the subjects that were probably meant. */
+export interface SubjectHint {
+  text: string;
+  instead: string[];
+}
 
-/** Names of streams and consumers: what the broker and the API both take. */
+/** Null when nothing looks like a slip. The broker takes all of these subjects, so a hint blocks nothing. */
+export function subjectHint(subject: string): SubjectHint | null {
+  const hint = (text: string, ...instead: string[]) => ({ text, instead: instead.filter((one) => subjectProblem(one) === null) });
+  const unquoted = subject.replace(/^["'`“”„‘’[]+|["'`“”‘’\]]+$/g, '');
+  if (unquoted !== subject && /["'`“”„‘’]/.test(subject)) return hint(`The quotes are part of the subject ${subject}.`, unquoted);
+  if (/[;,]/.test(subject) && !subject.includes('{{')) return hint(`${subject} is one subject, not a list.`, ...subject.split(/[;,]/));
+  const tokens = subject.split(subject.includes('.') ? '.' : '/');
+  const foreign = new Map([
+    ['#', '>'],
+    ['**', '>'],
+    ['+', '*'],
+  ]);
+  const other = tokens.find((token) => foreign.has(token));
+  if (other) return hint(`${other} is no wildcard here: * is one token, > is the rest.`, tokens.map((token) => foreign.get(token) ?? token).join('.'));
+  if (subject.split('.').some((token) => token.length > 1 && /[*>]/.test(token))) {
+    const parted = subject.replace(/([^.*>])([*>])/g, '$1.$2').replace(/([*>])([^.*>])/g, '$1.$2');
+    return hint(`${subject} has no wildcard where * or > is joined to other characters.`, ...(parted === subject ? [] : [parted]));
+  }
+  return null;
+}
+
+/** Names of streams and consumers: all that the broker takes. */
 export function nameProblem(name: string): string | null {
   if (name === '') return 'A name is needed.';
-  if (!NAME_RULE.test(name)) return `${name} holds a character other than letters, digits, _ and -.`;
-  return null;
+  const found = /[ .*>/\\\p{Cc}]/u.exec(name)?.[0];
+  if (found) return `${name} holds ${found === ' ' ? 'a space' : /\p{Cc}/u.test(found) ? 'a control character' : found}; a name has no spaces and none of . * > / \\`;
+  return new TextEncoder().encode(name).length > 255 ? 'A name has 255 bytes at most.' : null;
 }
 
 /** The name nearest to what was typed, by edit distance; null when none is close. */

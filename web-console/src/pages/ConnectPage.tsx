@@ -15,6 +15,8 @@ import { Field, Views } from '../ui/Field';
 import { PageHead, Section } from '../ui/Page';
 import { StateMark } from '../ui/StateMark';
 import { Loading } from '../ui/states';
+import { fileStem } from '../lib/creds';
+import { keepsBucket } from '../lib/stream-words';
 
 /** Turns by itself once a client of the account connects, publishes, keeps. */
 function FirstConnection({ state }: { state: Onboarding | undefined }) {
@@ -81,7 +83,7 @@ export function ConnectPage() {
     [users.data],
   );
   const user = userName ?? active[0]?.name ?? '';
-  const streamList = streams.data?.data ?? [];
+  const streamList = (streams.data?.data ?? []).filter((entry) => !keepsBucket(entry));
   const stream = streamName ?? '';
   const chosen = streamList.find((entry) => entry.name === stream);
 
@@ -109,6 +111,12 @@ export function ConnectPage() {
             <Select label="Stream" value={stream} none="none: plain messages" options={streamList.map((entry) => entry.name)} onChange={(value) => { setStreamName(value); setConsumerName(null); }} />
             <ConsumerSelect account={account} stream={stream} value={consumerName ?? ''} onChange={setConsumerName} />
           </div>
+          {act === 'consume' && chosen && (consumerName || chosen.retention !== 'limits') ? (
+            <p className="finding small ink2" role="status" style={{ marginTop: 10 }}>
+              <StateMark state="watch" size={14} hidden="Warning" />
+              This takes real messages and acknowledges them: {consumerName ? `other clients of ${consumerName} will not get them` : `${chosen.name} may then remove them`}.
+            </p>
+          ) : null}
           <TabList id={id} label="Language" names={LANGUAGES} chosen={language} onChoose={(name) => setLanguage(name as Language)} />
           <SnippetPanel
             id={id}
@@ -117,7 +125,7 @@ export function ConnectPage() {
             onAct={setAct}
             input={{
               url,
-              creds: `${(user || 'first-app').replace(/[^A-Za-z0-9_.-]+/g, '-')}.creds`,
+              creds: `${fileStem(user || 'first-app')}.creds`,
               user: (user || 'first-app').replace(/[^A-Za-z0-9_-]+/g, '-'),
               stream: chosen?.name ?? null,
               consumer: chosen ? consumerName || null : null,

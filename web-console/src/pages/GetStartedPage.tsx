@@ -19,6 +19,11 @@ import { PageHead } from '../ui/Page';
 import { StateMark } from '../ui/StateMark';
 import { Loading } from '../ui/states';
 import { noteDone } from '../ui/done-notes';
+import { useHere } from '../frame/here';
+import { replicasOf } from '../lib/replicas';
+import { natsCommand } from '../lib/shell';
+import { keepsBucket } from '../lib/stream-words';
+import { fileStem } from '../lib/creds';
 
 const WORDS = ['None', 'One', 'Two', 'Three', 'Four'];
 const TITLE: Record<Step, string> = {
@@ -175,7 +180,7 @@ function StepBody({ step, state, account, next }: { step: Step; state: Onboardin
   const info = useConnectInfo(account);
   const users = useUsers(account);
   const newest = [...(users.data?.data ?? [])].filter((user) => user.state === 'active').sort((a, b) => (b.last_issued_at ?? '').localeCompare(a.last_issued_at ?? ''))[0];
-  const name = (newest?.name ?? 'first-app').replace(/[^A-Za-z0-9_-]+/g, '-');
+  const name = newest?.name ?? 'first-app';
   const url = info.data?.client_urls[0] ?? '';
 
   switch (step) {
@@ -211,7 +216,7 @@ function StepBody({ step, state, account, next }: { step: Step; state: Onboardin
           <p className="ink2">
             With the CLI as below, or from <Link to="/accounts/$account/connect" params={{ account }}>Java, JavaScript, Go or Python</Link>.
           </p>
-          {url ? <Command>{contextCommand({ url, creds: `${name}.creds`, user: name, stream: null, consumer: null, subject: 'hello.world' })}</Command> : null}
+          {url ? <Command>{contextCommand({ url, creds: `${fileStem(name)}.creds`, user: name })}</Command> : null}
           <Command>nats sub 'hello.&gt;'</Command>
           <Waiting what="your client’s first connection" />
         </div>
@@ -227,8 +232,8 @@ function StepBody({ step, state, account, next }: { step: Step; state: Onboardin
 function MessageStep({ account, at, done, now }: { account: string; at: string | null; done: boolean; now: boolean }) {
   const { zone } = usePrefs();
   const streams = useStreams(account);
-  const first = streams.data?.data[0];
-  const publish = `nats pub ${exampleSubject(first?.subjects[0])} 'first water'`;
+  const first = streams.data?.data.find((stream) => !keepsBucket(stream));
+  const publish = natsCommand('pub', [exampleSubject(first?.subjects[0]), 'first water']);
   if (done) {
     return (
       <div className="stack">
@@ -259,9 +264,11 @@ function Waiting({ what }: { what: string }) {
 function StreamStep({ account, done, now }: { account: string; done: boolean; now: boolean }) {
   const refresh = useRefresh();
   const streams = useStreams(account);
+  const { project } = useHere();
+  const hello = briefConfig({ ...HELLO, replicas: replicasOf(project.default_replicas) });
   const [busy, setBusy] = useState(false);
   const [failure, setFailure] = useState<ApiError | null>(null);
-  const first = streams.data?.data[0];
+  const first = streams.data?.data.find((stream) => !keepsBucket(stream));
   if (done) {
     return (
       <p className="ink2">
@@ -284,7 +291,7 @@ function StreamStep({ account, done, now }: { account: string; done: boolean; no
     try {
       await api.POST('/v1/accounts/{account}/streams', {
         params: { path: { account }, header: { 'Idempotency-Key': newIdempotencyKey() } },
-        body: briefConfig(HELLO),
+        body: hello,
       });
       await refresh('streams', 'onboarding', 'account');
       noteDone('Stream HELLO created.');
@@ -300,7 +307,7 @@ function StreamStep({ account, done, now }: { account: string; done: boolean; no
       <p className="ink2">
         Nobody keeps what you publish on <span className="mono">hello.world</span> yet. A stream holds messages for consumers that come later.
       </p>
-      <Command>{streamAddCommand(briefConfig(HELLO))}</Command>
+      <Command>{streamAddCommand(hello)}</Command>
       <div className="line wrap">
         <Button look="primary" blocked={busy ? 'HELLO is being created.' : null} onClick={create}>
           <IconStack2 size={15} stroke={1.6} aria-hidden="true" />

@@ -5,7 +5,7 @@ import { useMemo } from 'react';
 import { asApiError } from '../api/error';
 import { consumersQuery, useAccount, useAudit, useLiveInterval, useStreams } from '../api/queries';
 import type { Account, Consumer, Stream } from '../api/types';
-import { jetStream, storageLimit } from '../lib/account-words';
+import { jetStream, storageLimit, ownStreams } from '../lib/account-words';
 import { useHere } from '../frame/here';
 import { big, bytes, count, fitCount, fromNow, plural, rate, share, shortCount } from '../lib/format';
 import { leaderless } from '../lib/quorum';
@@ -159,7 +159,7 @@ function Limits({ account }: { account: Account }) {
   const rows = [
     { name: 'Storage on file', used: usage.storage_bytes, most: stored.storage_bytes, show: bytes, at: 'publishing to file streams is refused' },
     { name: 'Memory', used: usage.memory_bytes, most: stored.memory_bytes, show: bytes, at: 'publishing to memory streams is refused' },
-    { name: 'Streams', used: usage.streams, most: stored.streams, show: count, at: 'new streams are refused' },
+    { name: 'Streams and buckets', used: usage.streams, most: stored.streams, show: count, at: 'new ones are refused' },
     { name: 'Consumers', used: usage.consumers, most: stored.consumers, show: count, at: 'new consumers are refused' },
     { name: 'Connections', used: usage.connections, most: limits.connections, show: count, at: 'new clients are refused' },
   ].filter((row) => row.used !== null);
@@ -221,7 +221,7 @@ export function OverviewPage() {
             <>
               {data.usage ? (
                 <span>
-                  {plural(data.usage.streams, 'stream')}, {plural(data.usage.consumers, 'consumer')}
+                  {plural(ownStreams(data.usage), 'stream')}, {plural(data.usage.consumers, 'consumer')}
                   {data.usage.connections === null ? '' : `, ${plural(data.usage.connections, 'connection')}`}
                 </span>
               ) : null}

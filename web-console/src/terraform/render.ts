@@ -1,3 +1,4 @@
+import { shell } from '../lib/shell';
 import { body, type References } from './attributes';
 import { ACCOUNT, API_TOKEN, CREDENTIAL, EXPORT, IMPORT, PROJECT, ROLE_ASSIGNMENT, SERVICE_ACCOUNT, SHARE, SIGNING_KEY_GROUP, USER, USER_REVOCATION } from './access';
 import { block, Expression, quoted } from './hcl';
@@ -99,6 +100,8 @@ function consumerShape(object: Raw): Raw {
 /** A name that HCL takes: "order events" becomes order_events. */
 export function labelOf(words: string): string {
   const made = words
+    .normalize('NFD')
+    .replace(/\p{M}/gu, '')
     .replace(/[^A-Za-z0-9_-]+/g, '_')
     .replace(/^_+|_+$/g, '')
     .toLowerCase();
@@ -136,7 +139,7 @@ export function render(kind: TerraformKind, model: object, options: RenderOption
     resource: block(`resource "penstock_${kind}" ${quoted(label)}`, body(spec.attributes, shaped, options.references ?? NONE)),
     importId,
     importBlock: block('import', { to: new Expression(address), id: importId }),
-    importCommand: `terraform import ${address} ${/^[A-Za-z0-9_./:@%+=-]+$/.test(importId) ? importId : `'${importId}'`}`,
+    importCommand: `terraform import ${address} ${shell(importId)}`,
   };
 }
 

@@ -14,6 +14,11 @@ export async function copyText(text: string): Promise<boolean> {
     area.setAttribute('readonly', '');
     document.body.append(area);
     area.select();
+    // A textarea turns CR LF into LF, so the text itself is put into the event.
+    area.addEventListener('copy', (event) => {
+      event.clipboardData?.setData('text/plain', text);
+      event.preventDefault();
+    });
     const done = document.execCommand('copy');
     area.remove();
     return done;
@@ -27,9 +32,10 @@ interface Props {
   /** A visible word; without it the button is an icon. */
   children?: React.ReactNode;
   className?: string;
+  blocked?: string | null;
 }
 
-export function CopyButton({ text, what, children, className }: Props) {
+export function CopyButton({ text, what, children, className, blocked }: Props) {
   const [result, setResult] = useState<'none' | 'copied' | 'refused'>('none');
   useEffect(() => {
     if (result === 'none') return undefined;
@@ -48,6 +54,7 @@ export function CopyButton({ text, what, children, className }: Props) {
       look={children ? 'plain' : 'ghost'}
       square={!children}
       className={className}
+      blocked={blocked}
       aria-label={children ? undefined : `Copy ${what}`}
       onClick={async () => setResult((await copyText(typeof text === 'string' ? text : text())) ? 'copied' : 'refused')}
     >

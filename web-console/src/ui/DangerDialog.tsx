@@ -64,7 +64,8 @@ export function DangerDialog({ opened, onClose, act, name, impact, consequence, 
       setBusy(false);
     }
   };
-  const blocked = busy ? 'The call is under way.' : typed === name ? null : `Type ${name} first.`;
+  const plain = (text: string) => text.trim().normalize();
+  const blocked = busy ? 'The call is under way.' : typed !== '' && plain(typed) === plain(name) ? null : `Type ${name} first.`;
 
   return (
     <Dialog

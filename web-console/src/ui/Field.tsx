@@ -7,15 +7,17 @@ interface Props {
   help?: React.ReactNode;
   error?: React.ReactNode;
   good?: React.ReactNode;
+  /** The value that the typed text was read as. */
+  understood?: React.ReactNode;
   /** Gets the id for the control and the ids that describe it. */
   children: (id: string, describedBy: string | undefined) => React.ReactNode;
   className?: string;
 }
 
 /** Label above, control, then what is wrong or right with it, then help. */
-export function Field({ label, optional, help, error, good, children, className = '' }: Props) {
+export function Field({ label, optional, help, error, good, understood, children, className = '' }: Props) {
   const id = useId();
-  const described = [error ? `${id}-error` : null, help ? `${id}-help` : null].filter(Boolean).join(' ') || undefined;
+  const described = [error ? `${id}-error` : understood ? `${id}-read` : null, help ? `${id}-help` : null].filter(Boolean).join(' ') || undefined;
   return (
     <div className={`field ${className}`.trim()}>
       <label htmlFor={id}>
@@ -27,6 +29,10 @@ export function Field({ label, optional, help, error, good, children, className 
         <span className="error" id={`${id}-error`}>
           <StateMark state="fault" size={14} hidden="Error" />
           <span>{error}</span>
+        </span>
+      ) : understood ? (
+        <span className="understood" id={`${id}-read`}>
+          {understood}
         </span>
       ) : good ? (
         <span className="good">

@@ -1,8 +1,10 @@
 import type { UseFormReturnType } from '@mantine/form';
 import { IconLock } from '@tabler/icons-react';
 import { useState } from 'react';
-import { inputProps } from '../lib/form-input';
+import { textProps } from '../lib/form-input';
 import { Field } from './Field';
+import { SubjectHint } from './SubjectHint';
+import { TrimmedInput } from './TrimmedInput';
 
 /** A field that cannot be changed any more; it keeps its place and says why. */
 export function Locked({ label, value, why }: { label: string; value: string; why: string }) {
@@ -25,20 +27,12 @@ interface TextProps<Values extends Record<string, unknown>> {
   help?: React.ReactNode;
   placeholder?: string;
   mono?: boolean;
+  subject?: boolean;
   optional?: boolean;
 }
 
-export function TextField<Values extends Record<string, unknown>>({ form, path, label, help, placeholder, mono, optional }: TextProps<Values>) {
-  const error = form.errors[path];
-  return (
-    <Field label={label} optional={optional ?? false} error={error} help={help}>
-      {(id, described) => (
-        <span className={['input', mono && 'mono', error && 'wrong'].filter(Boolean).join(' ')}>
-          <input id={id} autoComplete="off" spellCheck={false} placeholder={placeholder} aria-describedby={described} {...inputProps(form, path)} />
-        </span>
-      )}
-    </Field>
-  );
+export function TextField<Values extends Record<string, unknown>>({ form, path, ...rest }: TextProps<Values>) {
+  return <PlainField {...rest} {...textProps(form, path)} />;
 }
 
 /** Several lines of text, for names with values and the like. */
@@ -128,24 +122,34 @@ interface PlainProps {
   label: string;
   value: string;
   onChange: (value: string) => void;
+  onBlur?: () => void;
   help?: React.ReactNode;
   error?: React.ReactNode;
   placeholder?: string;
+  /** A name, a key or a subject: its outer spaces are dropped. */
   mono?: boolean;
+  /** A subject: a likely slip gets a hint. */
+  subject?: boolean;
   optional?: boolean;
   autoFocus?: boolean;
   type?: string;
 }
 
 /** One line of text held by its page. */
-export function PlainField({ label, value, onChange, help, error, placeholder, mono, optional, autoFocus, type = 'text' }: PlainProps) {
+export function PlainField({ label, value, onChange, onBlur, help, error, placeholder, mono, subject, optional, autoFocus, type = 'text' }: PlainProps) {
   return (
     <Field label={label} help={help} error={error} optional={optional ?? false}>
-      {(id, described) => (
-        <span className={['input', mono && 'mono', error && 'wrong'].filter(Boolean).join(' ')}>
-          <input id={id} type={type} value={value} placeholder={placeholder} autoComplete="off" spellCheck={false} aria-describedby={described} aria-invalid={error ? true : undefined} data-autofocus={autoFocus || undefined} onChange={(event) => onChange(event.target.value)} />
-        </span>
-      )}
+      {(id, described) => {
+        const input = { id, type, value, placeholder, onBlur, 'aria-describedby': described, 'aria-invalid': error ? true : undefined, 'data-autofocus': autoFocus || undefined };
+        return (
+          <>
+            <span className={['input', mono && 'mono', error && 'wrong'].filter(Boolean).join(' ')}>
+              {mono ? <TrimmedInput {...input} onChange={onChange} /> : <input {...input} autoComplete="off" spellCheck={false} onChange={(event) => onChange(event.target.value)} />}
+            </span>
+            {subject ? <SubjectHint subject={value} onReplace={([meant = value]) => onChange(meant)} /> : null}
+          </>
+        );
+      }}
     </Field>
   );
 }

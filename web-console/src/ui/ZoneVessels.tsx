@@ -1,4 +1,4 @@
-import { durationShort } from '../lib/duration';
+import { elapsedShort } from '../lib/duration';
 import { count } from '../lib/format';
 import type { Quorum, ReplicaView } from '../lib/quorum';
 import { StateMark } from './StateMark';
@@ -50,7 +50,7 @@ export function ZoneVessels({ quorum, zoneOf }: Props) {
               ) : null}
               <span className="who">{replica.name}</span>
               <span className="ink2">{words(replica)}</span>
-              {replica.state === 'leader' || !replica.heard ? null : <span className="ink3">heard {durationShort(rounded(replica.heard))} ago</span>}
+              {replica.state === 'leader' || !replica.heard ? null : <span className="ink3">heard {elapsedShort(replica.heard)} ago</span>}
             </div>
           </li>
         ))}
@@ -71,9 +71,4 @@ export function ZoneVessels({ quorum, zoneOf }: Props) {
       </p>
     </div>
   );
-}
-
-/** "1.234567s" to whole parts that people read. */
-function rounded(text: string): string {
-  return text.replace(/(\d+)\.\d+(s|ms|µs)/g, '$1$2');
 }

@@ -1,13 +1,14 @@
 import { useEffect, useState } from 'react';
 import { usePrefs } from '../lib/prefs';
 import { copyText } from './Copy';
+import { noteDone } from './done-notes';
 
 interface Options<T> {
   rows: readonly T[];
   id: (row: T) => string;
   onOpen?: (row: T) => void;
   /** What C copies. */
-  copy?: (row: T) => string;
+  copy?: (row: T) => string | Promise<string>;
   filter?: React.RefObject<HTMLInputElement | null>;
   /** Follows the keys, for a viewer beside the list. */
   onMove?: (row: T) => void;
@@ -58,7 +59,7 @@ export function useTableKeys<T>({ rows, id, onOpen, copy, filter, onMove }: Opti
           if (row && !onControl) onOpen?.(row);
           return undefined;
         case 'c':
-          if (row && copy) void copyText(copy(row));
+          if (row && copy) void Promise.resolve(copy(row)).then(copyText, () => noteDone('Nothing was copied: it could not be read.'));
           return undefined;
         case '/':
           if (filter?.current) {

@@ -1,14 +1,14 @@
 import { useForm } from '@mantine/form';
 import { useNavigate } from '@tanstack/react-router';
 import { useState } from 'react';
-import { api, body } from '../../api/client';
+import { api, body, dryBody } from '../../api/client';
 import { useRefresh } from '../../api/queries';
-import type { KvBucket, KvBucketCreate, KvBucketPatch, ObjectBucket } from '../../api/types';
+import type { DryRun, KvBucket, KvBucketCreate, KvBucketPatch, ObjectBucket } from '../../api/types';
 import { type ApiError, asApiError } from '../../api/error';
 import { newIdempotencyKey } from '../../api/client';
-import { bucketCommand, bucketErrors, type BucketForm, type BucketKind, bucketSentence, fromBucket, toBucket } from '../../lib/bucket-model';
+import { bucketCommand, bucketErrors, type BucketForm, type BucketKind, bucketReadings, bucketSentence, fromBucket, toBucket } from '../../lib/bucket-model';
 import { type Change, changesOf, diffText, toPatch } from '../../lib/changes';
-import { curl, shell, terraformTab } from '../../lib/code-tabs';
+import { curl, terraformTab } from '../../lib/code-tabs';
 import { mergeRows } from '../../lib/merge';
 import { Button, ButtonLink } from '../../ui/Button';
 import { CodeTabs, type CodeTab } from '../../ui/Code';
@@ -18,6 +18,13 @@ import { PageHead } from '../../ui/Page';
 import { noteDone } from '../../ui/done-notes';
 import { BucketFields, type BucketFormApi } from './BucketFields';
 import { KINDS } from './kinds';
+import { useDryRun } from '../../api/use-dry-run';
+import { useHere } from '../../frame/here';
+import { removalOf } from '../../lib/removal';
+import { shell } from '../../lib/shell';
+import { allRead } from '../../lib/typed/reading';
+import { ConfirmEdit, type PendingEdit } from '../streams/ConfirmEdit';
+import { DryRunImpact } from '../streams/DryRunImpact';
 
 const FIELD_OF: Record<string, keyof BucketForm> = { name: 'name', history: 'history', ttl: 'ttl', max_value_size: 'maxValue', max_bytes: 'maxBytes', limit_marker_ttl: 'markerTtl', metadata: 'metadata' };
 
@@ -48,21 +55,24 @@ const read = async (account: string, kind: BucketKind, bucket: string): Promise<
     ? body(await api.GET('/v1/accounts/{account}/kv/{bucket}', { params: { path: { account, bucket } } }))
     : body(await api.GET('/v1/accounts/{account}/objects/{bucket}', { params: { path: { account, bucket } } }));
 
-async function send(account: string, kind: BucketKind, form: BucketForm): Promise<void> {
-  const params = { path: { account }, header: { 'Idempotency-Key': newIdempotencyKey() } };
-  if (kind === 'kv') await api.POST('/v1/accounts/{account}/kv', { params, body: toBucket(form) as KvBucketCreate });
-  else await api.POST('/v1/accounts/{account}/objects', { params, body: toBucket(form) });
+async function send(account: string, kind: BucketKind, form: BucketForm, dry: boolean) {
+  const params = { path: { account }, ...(dry ? { query: { dry_run: true } } : { header: { 'Idempotency-Key': newIdempotencyKey() } }) };
+  return kind === 'kv' ? api.POST('/v1/accounts/{account}/kv', { params, body: toBucket(form) as KvBucketCreate }) : api.POST('/v1/accounts/{account}/objects', { params, body: toBucket(form) });
 }
 
-async function patch(account: string, kind: BucketKind, bucket: string, list: readonly Change[], etag: string): Promise<void> {
+async function patch(account: string, kind: BucketKind, bucket: string, list: readonly Change[], etag: string, dry: boolean) {
   const options = {
-    params: { path: { account, bucket }, header: { 'If-Match': etag } },
+    params: { path: { account, bucket }, header: { 'If-Match': etag }, query: dry ? { dry_run: true } : {} },
     body: toPatch(list) as KvBucketPatch,
     headers: { 'Content-Type': 'application/merge-patch+json' },
   };
-  if (kind === 'kv') await api.PATCH('/v1/accounts/{account}/kv/{bucket}', options);
-  else await api.PATCH('/v1/accounts/{account}/objects/{bucket}', options);
+  return kind === 'kv' ? api.PATCH('/v1/accounts/{account}/kv/{bucket}', options) : api.PATCH('/v1/accounts/{account}/objects/{bucket}', options);
 }
+
+const dryAnswer = (answer: { data?: Bucket | DryRun }) => dryBody(answer);
+
+/** What a bucket stores, for the count of what an edit removes. */
+const THINGS = { kv: 'values', object: 'pieces of objects' };
 
 export function BucketEditor({ account, kind, first, start, taken, onRestart }: Props) {
   const spec = KINDS[kind];
@@ -71,17 +81,25 @@ export function BucketEditor({ account, kind, first, start, taken, onRestart }: 
   const [busy, setBusy] = useState(false);
   const [failure, setFailure] = useState<ApiError | null>(null);
   const [theirs, setTheirs] = useState<Bucket | null>(null);
+  const [asking, setAsking] = useState<PendingEdit | null>(null);
+  const { project } = useHere();
   const form = useForm<BucketForm & Record<string, unknown>>({ initialValues: { ...first }, validateInputOnBlur: true, validate: (values) => bucketErrors(values) }) as BucketFormApi;
   const values = form.values;
   const list = start ? changesOf(toBucket(first), toBucket(values)) : [];
   const exists = !start && taken.includes(values.name);
   const wrong = Object.keys(form.errors).length + (exists && !form.errors.name ? 1 : 0);
 
-  const run = async (work: () => Promise<void>, done: string) => {
+  const incomplete = exists || Object.keys(bucketErrors(values)).length > 0;
+  const dryRun = useDryRun([kind, account, start?.etag, toBucket(values)], incomplete ? 'incomplete' : start && list.length === 0 ? 'none' : 'yes', async () =>
+    dryAnswer(await (start ? patch(account, kind, start.name, list, start.etag, true) : send(account, kind, values, true))),
+  );
+
+  /** `work` answers false when it has stopped to ask. */
+  const run = async (work: () => Promise<unknown>, done: string, rethrow = false) => {
     setBusy(true);
     setFailure(null);
     try {
-      await work();
+      if ((await work()) === false) return;
       await refresh(spec.root, spec.one, 'account', 'streams');
       noteDone(done);
       await navigate({ to: spec.detail, params: { account, bucket: values.name } });
@@ -91,16 +109,26 @@ export function BucketEditor({ account, kind, first, start, taken, onRestart }: 
         setTheirs(await read(account, kind, start.name));
       } else {
         form.setErrors(reasonsOf(failed));
+        if (rethrow) throw failed;
         setFailure(failed);
       }
     } finally {
       setBusy(false);
     }
   };
-  const save = (change: Change[], etag: string) => run(() => patch(account, kind, values.name, change, etag), `Bucket ${values.name} changed: ${change.map((entry) => entry.field).join(', ')}.`);
+  /** Unless it is confirmed, an edit is tried first: the answer beside the form may be old, or not there yet. */
+  const save = (changes: Change[], etag: string, confirmed = false) => {
+    const work = async () => {
+      const removal = confirmed ? null : removalOf(dryAnswer(await patch(account, kind, values.name, changes, etag, true)));
+      if (!removal) return patch(account, kind, values.name, changes, etag, false);
+      setAsking({ changes, etag, removal, forGood: [] });
+      return false;
+    };
+    return run(work, `Bucket ${values.name} changed: ${changes.map((entry) => entry.field).join(', ')}.`, confirmed);
+  };
   const submit = form.onSubmit(() => {
     if (exists || busy) return;
-    if (!start) void run(() => send(account, kind, values), `Bucket ${values.name} created.`);
+    if (!start) void run(() => send(account, kind, values, false), `Bucket ${values.name} created.`);
     else if (list.length) void save(list, start.etag);
   });
 
@@ -110,7 +138,7 @@ export function BucketEditor({ account, kind, first, start, taken, onRestart }: 
   const tabs: CodeTab[] = [
     ...(start ? [{ name: 'Diff', language: 'diff' as const, text: diffText(list) }] : []),
     { name: 'JSON', language: 'json', text: json },
-    ...(start ? [] : [{ name: 'nats CLI', language: 'shell' as const, text: bucketCommand(values) }]),
+    ...(start ? [] : [{ name: 'nats CLI', language: 'shell' as const, text: bucketCommand(values, project.min_replicas) }]),
     terraformTab(kind === 'kv' ? 'kv_bucket' : 'object_bucket', { account_id: account, ...config }),
     {
       name: 'curl',
@@ -121,7 +149,7 @@ export function BucketEditor({ account, kind, first, start, taken, onRestart }: 
   const title = start ? `Edit ${start.name}` : `Create ${spec.noun}`;
   return (
     <>
-      <PageHead tab={title} title={start ? <>Edit <span className="mono">{start.name}</span></> : title} facts={start ? <span>Contents stay. Fields with a lock are fixed.</span> : <span>{spec.purpose}</span>} />
+      <PageHead tab={title} title={start ? <>Edit <span className="mono">{start.name}</span></> : title} facts={start ? <span>Fields with a lock are fixed. A change that removes contents asks first.</span> : <span>{spec.purpose}</span>} />
       {theirs && start ? (
         <Conflict
           name={start.name}
@@ -159,10 +187,12 @@ export function BucketEditor({ account, kind, first, start, taken, onRestart }: 
             <p style={{ fontSize: 'var(--t-lg)', lineHeight: '24px', margin: '4px 0 18px' }} aria-live="polite">
               {bucketSentence(values)}
             </p>
-            <CodeTabs tabs={tabs} label="The same as code" />
+            <DryRunImpact dryRun={dryRun} things={THINGS[kind]} />
+            <CodeTabs tabs={allRead(bucketReadings(values)) ? tabs : []} label="The same as code" />
           </aside>
         </div>
       )}
+      {asking ? <ConfirmEdit name={values.name} things={THINGS[kind]} edit={asking} onClose={() => setAsking(null)} onConfirm={() => save(asking.changes, asking.etag, true)} /> : null}
     </>
   );
 }

@@ -1,23 +1,23 @@
 import type { UseFormReturnType } from '@mantine/form';
 import type { BucketForm } from '../../lib/bucket-model';
-import { FORM_UNITS } from '../../lib/duration';
-import { textProps } from '../../lib/form-input';
-import { SIZE_UNITS } from '../../lib/size';
+import { textProps, unitProps } from '../../lib/form-input';
 import { CheckField, Locked, More, TextField } from '../../ui/FormFields';
-import { AmountField } from '../streams/AmountField';
 import { MediumField, MetadataField, NameField, NodeTagsField, ReplicasField } from '../streams/SharedFields';
+import { CountField, DurationField, SizeField } from '../../ui/TypedFields';
+import { BROKER_HAS } from '../../lib/broker-features';
 
 export type BucketFormApi = UseFormReturnType<BucketForm & Record<string, unknown>>;
 
 export function BucketFields({ form, taken, editing }: { form: BucketFormApi; taken: boolean; editing: boolean }) {
   const values = form.values;
   const kv = values.kind === 'kv';
+  const mirrors = BROKER_HAS.mirrors || values.mirror !== '';
   return (
     <>
       <div className="form-group">
         <h2>Identity</h2>
         <div>
-          <NameField form={form} taken={taken ? `${values.name} exists already in this account.` : null} free="Free in this account" fixed={editing ? 'Fixed: clients know the bucket by it.' : null} />
+          <NameField form={form} taken={taken ? `${values.name} exists already in this account.` : null} free="Free in this account" rule="Letters, digits, _ and -." fixed={editing ? 'Fixed: clients know the bucket by it.' : null} />
           <TextField form={form} path="description" label="Description" optional />
           <MetadataField {...textProps(form, 'metadata')} />
         </div>
@@ -26,15 +26,15 @@ export function BucketFields({ form, taken, editing }: { form: BucketFormApi; ta
         <h2>Keeps</h2>
         <div>
           <div className="pair">
-            {kv ? <AmountField label="Values of each key" placeholder="1" help="1 to 64; older ones can be looked at." {...textProps(form, 'history')} /> : null}
-            <AmountField label={kv ? 'A value for' : 'An object for'} placeholder="ever" {...textProps(form, 'ttl')} unit={{ value: values.ttlUnit, options: FORM_UNITS, onChange: (unit) => form.setFieldValue('ttlUnit', unit) }} />
-            {kv ? <AmountField label="Largest value" placeholder="account’s limit" {...textProps(form, 'maxValue')} unit={{ value: values.maxValueUnit, options: SIZE_UNITS, onChange: (unit) => form.setFieldValue('maxValueUnit', unit) }} /> : null}
-            <AmountField label="Size" help="Then writes are refused." {...textProps(form, 'maxBytes')} unit={{ value: values.maxBytesUnit, options: SIZE_UNITS, onChange: (unit) => form.setFieldValue('maxBytesUnit', unit) }} />
+            {kv ? <CountField label="Values of each key" placeholder="1" help="1 to 64; older ones can be looked at." {...textProps(form, 'history')} /> : null}
+            <DurationField label={kv ? 'A value for' : 'An object for'} placeholder="ever" {...textProps(form, 'ttl')} {...unitProps(form, 'ttlUnit')} />
+            {kv ? <SizeField label="Largest value" placeholder="account’s limit" {...textProps(form, 'maxValue')} {...unitProps(form, 'maxValueUnit')} /> : null}
+            <SizeField label="Size" help="Then writes are refused." {...textProps(form, 'maxBytes')} {...unitProps(form, 'maxBytesUnit')} />
           </div>
           {kv ? (
-            <More title="Markers of what ended, mirror" open={values.markerTtl !== '' || (values.mirror !== '' && !editing)}>
-              <AmountField label="Leave a marker for" placeholder="no marker" help="Where a value ends by its age, so that watchers hear of it." {...textProps(form, 'markerTtl')} unit={{ value: values.markerTtlUnit, options: FORM_UNITS, onChange: (unit) => form.setFieldValue('markerTtlUnit', unit) }} />
-              {editing ? <Locked label="Mirror of" value={values.mirror || 'none'} why="Fixed when the bucket is made." /> : <TextField form={form} path="mirror" label="Mirror of bucket" mono optional />}
+            <More title={mirrors ? 'Markers of what ended, mirror' : 'Markers of what ended'} open={values.markerTtl !== '' || (values.mirror !== '' && !editing)}>
+              <DurationField label="Leave a marker for" placeholder="no marker" help="Where a value ends by its age, so that watchers hear of it." {...textProps(form, 'markerTtl')} {...unitProps(form, 'markerTtlUnit')} />
+              {!mirrors ? null : editing ? <Locked label="Mirror of" value={values.mirror || 'none'} why="Fixed when the bucket is made." /> : <TextField form={form} path="mirror" label="Mirror of bucket" mono optional />}
             </More>
           ) : null}
         </div>
@@ -43,7 +43,7 @@ export function BucketFields({ form, taken, editing }: { form: BucketFormApi; ta
         <h2>Storage</h2>
         <div>
           <MediumField value={values.storage} onChange={(value) => form.setFieldValue('storage', value)} fixed={editing ? 'Fixed: contents do not move between disk and memory.' : null} />
-          <ReplicasField value={values.replicas} onChange={(value) => form.setFieldValue('replicas', value)} help="Can be changed later; the contents stay." />
+          <ReplicasField value={values.replicas} onChange={(value) => form.setFieldValue('replicas', value)} of="bucket" />
           <CheckField checked={values.compress} onChange={(checked) => form.setFieldValue('compress', checked)} text="Compress on disk (s2)" help="Does not change what clients see." />
           <More title="Placement" open={values.placementCluster !== '' || values.placementTags.length > 0}>
             <TextField form={form} path="placementCluster" label="Cluster" mono optional help="Empty lets the broker choose." />

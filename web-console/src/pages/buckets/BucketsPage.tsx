@@ -50,7 +50,7 @@ function Buckets({ account, kind, query }: { account: string; kind: BucketKind; 
   const all = query.data ?? [];
   const unled = all.filter((bucket) => leaderless(bucket.cluster)).length;
   const held = unled ? `${count(unled)} without a leader` : `${bytes(all.reduce((sum, bucket) => sum + bucket.bytes, 0))} stored`;
-  const rows = all.filter((bucket) => bucket.name.toLowerCase().includes(wanted.toLowerCase()));
+  const rows = all.filter((bucket) => bucket.name.toLowerCase().includes(wanted.trim().toLowerCase()));
   const open = useCallback((bucket: Bucket) => void navigate({ to: spec.detail, params: { account, bucket: bucket.name } }), [navigate, spec.detail, account]);
   const active = useTableKeys({ rows, id: nameOf, onOpen: open, copy: nameOf, filter });
   const create = no ? (

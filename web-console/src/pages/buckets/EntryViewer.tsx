@@ -4,9 +4,8 @@ import { asApiError } from '../../api/error';
 import { useRefresh } from '../../api/queries';
 import { useKvEntry } from '../../api/resources';
 import type { KvBucket, KvEntry } from '../../api/types';
-import { shell } from '../../lib/code-tabs';
 import { bytes, count, exactTime } from '../../lib/format';
-import { entryText, prettyJson, valueProblem } from '../../lib/kv';
+import { entryText, lineEnd, prettyJson, valueProblem } from '../../lib/kv';
 import { hexDump } from '../../lib/payload';
 import { usePrefs } from '../../lib/prefs';
 import { Button } from '../../ui/Button';
@@ -20,6 +19,8 @@ import { CopyTerraform } from '../../ui/Terraform';
 import { Note } from '../../ui/states';
 import { noteDone } from '../../ui/done-notes';
 import { EntryHistory } from './EntryHistory';
+import { natsCommand } from '../../lib/shell';
+import { PayloadCode } from '../../ui/PayloadCode';
 
 interface Props {
   account: string;
@@ -65,7 +66,7 @@ export function EntryViewer({ account, bucket, entryKey, blocked, onGone }: Prop
               <span className="mono bold break grow">{entryKey}</span>
               <CopyButton text={text ?? entry.value} what={text === null ? 'value as base64' : 'value'} />
               <CopyTerraform kind="kv_entry" object={entry} what={`key ${entryKey}`} size="compact" />
-              <Button size="compact" blocked={blocked ?? (text === null ? 'The value is no text: use nats kv put.' : null)} onClick={() => setEditing(entry)}>
+              <Button size="compact" blocked={blocked ?? (text === null ? 'The value is no text: use nats kv put.' : lineEnd(text) === 'mixed' ? 'Editing here would change its line ends: use nats kv put.' : null)} onClick={() => setEditing(entry)}>
                 Edit
               </Button>
               <Button size="compact" look="danger" blocked={blocked} onClick={() => setDeleting(true)}>
@@ -87,11 +88,11 @@ export function EntryViewer({ account, bucket, entryKey, blocked, onGone }: Prop
               {editing ? (
                 <Editor key={editing.revision} account={account} bucket={bucket.name} entry={editing} onClose={() => setEditing(null)} />
               ) : (
-                <Code text={text === null ? hexDump(bytesOf(entry.value)) : (pretty ?? (text === '' ? '(empty)' : text))} language={pretty === null ? 'text' : 'json'} label={`Value of ${entryKey}`} />
+                <PayloadCode text={text === null ? hexDump(bytesOf(entry.value)) : (pretty ?? text)} json={pretty !== null} label={`Value of ${entryKey}`} />
               )}
               <div className="stack">
                 <EntryHistory account={account} bucket={bucket} entryKey={entryKey} />
-                <Command>{`nats kv get ${shell(bucket.name)} ${shell(entryKey)}`}</Command>
+                <Command>{natsCommand('kv get', [bucket.name, entryKey])}</Command>
               </div>
             </div>
             <DangerDialog
@@ -128,7 +129,10 @@ interface EditorProps {
 
 function Editor({ account, bucket, entry, onClose }: EditorProps) {
   const refresh = useRefresh();
-  const [value, setValue] = useState(entryText(entry) ?? '');
+  const stored = entryText(entry) ?? '';
+  const [typed, setTyped] = useState(stored.replaceAll('\r\n', '\n'));
+  const value = lineEnd(stored) === '\r\n' ? typed.replaceAll('\n', '\r\n') : typed;
+  const laidOut = prettyJson(typed);
   const [theirs, setTheirs] = useState<KvEntry | null>(null);
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>(null);
@@ -167,7 +171,7 @@ function Editor({ account, bucket, entry, onClose }: EditorProps) {
           <Code text={entryText(theirs) ?? '(no text)'} language="text" label="Their value" />
         </Note>
       ) : null}
-      <LinesField required label="Value" value={value} onChange={setValue} error={wrong} rows={8} help={`Saved only if revision ${count((theirs ?? entry).revision)} is still the newest.`} />
+      <LinesField required label="Value" value={typed} onChange={setTyped} error={wrong} rows={8} help={`Saved only if revision ${count((theirs ?? entry).revision)} is still the newest.`} />
       <div className="line wrap">
         {theirs ? (
           <>
@@ -196,8 +200,8 @@ function Editor({ account, bucket, entry, onClose }: EditorProps) {
             </Button>
           </>
         )}
-        {prettyJson(value) !== null && prettyJson(value) !== value ? (
-          <Button size="compact" onClick={() => setValue(prettyJson(value) ?? value)}>
+        {laidOut !== null && laidOut !== typed ? (
+          <Button size="compact" onClick={() => setTyped(laidOut)}>
             Lay out JSON
           </Button>
         ) : null}

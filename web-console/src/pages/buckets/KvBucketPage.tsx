@@ -5,7 +5,6 @@ import { useKvBucket, useKvKeys } from '../../api/resources';
 import type { KvKey } from '../../api/types';
 import { useDenied } from '../../frame/permissions';
 import { count } from '../../lib/format';
-import { shell } from '../../lib/code-tabs';
 import { Button } from '../../ui/Button';
 import { Command } from '../../ui/Copy';
 import { KeysHint } from '../../ui/KeysHint';
@@ -16,6 +15,7 @@ import { BucketHead } from './BucketHead';
 import { isMissing, NoBucket } from './NoBucket';
 import { EntryViewer } from './EntryViewer';
 import { NewEntryDialog } from './NewEntryDialog';
+import { natsCommand } from '../../lib/shell';
 
 const keyOf = (entry: KvKey) => entry.key;
 
@@ -24,7 +24,7 @@ export function KvBucketPage() {
   const search = useSearch({ from: '/accounts/$account/kv/$bucket/' });
   const navigate = useNavigate();
   const bucket = useKvBucket(account, name);
-  const wanted = search.q ?? '';
+  const wanted = (search.q ?? '').trim();
   // Wildcards are the broker's to match; a word is looked for among the keys that were read.
   const byBroker = /[*>]/.test(wanted);
   const keys = useKvKeys(account, name, byBroker ? wanted : '');
@@ -61,7 +61,7 @@ export function KvBucketPage() {
           <BucketHead account={account} kind="kv" bucket={data} blocked={noBucket} />
           <div className="toolbar">
             <span className="input quiet fill" style={{ width: 320 }}>
-              <input ref={filter} className="mono" aria-label="Filter keys" placeholder="Filter keys; * and > match tokens" value={wanted} onChange={(event) => go({ q: event.target.value })} />
+              <input ref={filter} className="mono" aria-label="Filter keys" placeholder="Filter keys; * and > match tokens" value={search.q ?? ''} onChange={(event) => go({ q: event.target.value })} />
               <kbd>/</kbd>
             </span>
             <span className="to-end">{add}</span>
@@ -74,7 +74,7 @@ export function KvBucketPage() {
             empty={
               <Empty title="No key yet" drawing={false}>
                 <p className="ink2">A key is a subject: limits.daily and limits.monthly share a branch that can be watched at once.</p>
-                <Command>{`nats kv put ${shell(name)} limits.daily 100`}</Command>
+                <Command>{natsCommand('kv put', [name, 'limits.daily', '100'])}</Command>
                 {add}
               </Empty>
             }

@@ -1,13 +1,13 @@
 import { useState } from 'react';
 import { api } from '../../api/client';
 import { useRefresh } from '../../api/queries';
-import { shell } from '../../lib/code-tabs';
 import { keyProblem, valueProblem } from '../../lib/kv';
 import { useCall } from '../../lib/use-call';
 import { Command } from '../../ui/Copy';
 import { FormDialog } from '../../ui/FormDialog';
 import { LinesField, PlainField } from '../../ui/FormFields';
 import { noteDone } from '../../ui/done-notes';
+import { natsCommand } from '../../lib/shell';
 
 interface Props {
   account: string;
@@ -50,7 +50,7 @@ export function NewEntryDialog({ account, bucket, taken, onClose, onDone }: Prop
     >
       <PlainField label="Key" mono value={key} onChange={setKey} error={key ? wrong : null} placeholder="limits.daily" help="Dots make a tree." autoFocus />
       <LinesField required label="Value" value={value} onChange={setValue} error={tooLarge} rows={5} help="Text or JSON." />
-      <Command>{`nats kv create ${shell(bucket)} ${shell(key || 'KEY')} ${shell(value || 'VALUE')}`}</Command>
+      <Command>{natsCommand('kv create', [bucket, key || 'KEY', value || 'VALUE'])}</Command>
     </FormDialog>
   );
 }

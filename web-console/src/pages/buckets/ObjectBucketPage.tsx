@@ -5,7 +5,6 @@ import { useRefresh } from '../../api/queries';
 import { useObjectBucket, useObjectItems } from '../../api/resources';
 import type { ObjectItem } from '../../api/types';
 import { useDenied } from '../../frame/permissions';
-import { shell } from '../../lib/code-tabs';
 import { bytes, count, exactBytes, exactTime, fromNow } from '../../lib/format';
 import { usePrefs } from '../../lib/prefs';
 import { useNow } from '../../lib/use-now';
@@ -21,6 +20,7 @@ import { noteDone } from '../../ui/done-notes';
 import { useTableKeys } from '../../ui/use-table-keys';
 import { BucketHead } from './BucketHead';
 import { isMissing, NoBucket } from './NoBucket';
+import { natsCommand } from '../../lib/shell';
 
 const nameOf = (item: ObjectItem) => item.name;
 
@@ -36,7 +36,7 @@ export function ObjectBucketPage() {
   const [deleting, setDeleting] = useState<ObjectItem | null>(null);
   const noBucket = useDenied('objects:write');
   const all = items.data?.data ?? [];
-  const rows = all.filter((item) => item.name.toLowerCase().includes(wanted.toLowerCase()));
+  const rows = all.filter((item) => item.name.toLowerCase().includes(wanted.trim().toLowerCase()));
   const active = useTableKeys({ rows, id: nameOf, copy: nameOf, filter });
 
   if (isMissing(bucket)) return <NoBucket account={account} kind="object" name={name} />;
@@ -53,7 +53,7 @@ export function ObjectBucketPage() {
             empty={
               <Empty title="No object yet" drawing={false}>
                 <p className="ink2">An object is a file of any size with a name, cut into pieces and checked by its digest when it is read.</p>
-                <Command>{`nats object put ${shell(name)} ./report.pdf`}</Command>
+                <Command>{natsCommand('object put', [name, './report.pdf'])}</Command>
               </Empty>
             }
           >
@@ -100,7 +100,7 @@ export function ObjectBucketPage() {
                           <td className="num ink2 from-desk">{item.modified_at ? <Exact value={fromNow(item.modified_at, now)} exact={exactTime(item.modified_at, zone)} /> : '–'}</td>
                           <td className="num">
                             <span className="line row-actions">
-                              <CopyButton text={`nats object get ${shell(name)} ${shell(item.name)}`} what={`command that downloads ${item.name}`} />
+                              <CopyButton text={natsCommand('object get', [name, item.name])} what={`command that downloads ${item.name}`} />
                               <Button size="compact" look="danger" aria-label={`Delete ${item.name}`} blocked={noBucket ?? (data.sealed ? 'The bucket is sealed.' : null)} onClick={() => setDeleting(item)}>
                                 Delete
                               </Button>
@@ -133,7 +133,8 @@ export function ObjectBucketPage() {
             consequence="Readers find nothing under the name. There is no undo."
             onConfirm={async () => {
               if (!deleting) return;
-              await api.DELETE('/v1/accounts/{account}/objects/{bucket}/items/{item}', { params: { path: { account, bucket: name, item: deleting.name } } });
+              // The name is in the query, because a path cannot carry one such as "..".
+              await api.DELETE('/v1/accounts/{account}/objects/{bucket}/items/{item}', { params: { path: { account, bucket: name, item: '-' }, query: { name: deleting.name } } });
               await refresh('object-items', 'object-bucket', 'objects');
               noteDone(`Object ${deleting.name} deleted.`);
             }}

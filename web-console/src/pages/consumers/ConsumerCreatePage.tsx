@@ -5,7 +5,7 @@ import { api, newIdempotencyKey } from '../../api/client';
 import { type ApiError, asApiError } from '../../api/error';
 import { useConsumers, useRefresh, useStream } from '../../api/queries';
 import { consumerCreateTabs } from '../../lib/code-tabs';
-import { type ConsumerForm, consumerErrors, consumerSentence, EMPTY_CONSUMER, toConsumer } from '../../lib/consumer-model';
+import { type ConsumerForm, consumerErrors, consumerReadings, consumerSentence, EMPTY_CONSUMER, toConsumer } from '../../lib/consumer-model';
 import { Button, ButtonLink } from '../../ui/Button';
 import { CodeTabs } from '../../ui/Code';
 import { ErrorLine } from '../../ui/ErrorPanel';
@@ -13,6 +13,7 @@ import { PageHead } from '../../ui/Page';
 import { StateMark } from '../../ui/StateMark';
 import { noteDone } from '../../ui/done-notes';
 import { ConsumerFields, type ConsumerFormApi, consumerReasons } from './ConsumerFields';
+import { allRead } from '../../lib/typed/reading';
 
 export function ConsumerCreatePage() {
   const { account, stream } = useParams({ from: '/accounts/$account/streams/$stream/consumers/~new' });
@@ -93,7 +94,7 @@ export function ConsumerCreatePage() {
           <p style={{ fontSize: 'var(--t-lg)', lineHeight: '24px', margin: '4px 0 18px' }} aria-live="polite">
             {consumerSentence(values)}
           </p>
-          <CodeTabs tabs={consumerCreateTabs(account, stream, config)} label="The same as code" />
+          <CodeTabs tabs={allRead(consumerReadings(values)) ? consumerCreateTabs(account, stream, config) : []} label="The same as code" />
         </aside>
       </div>
     </>

@@ -7,7 +7,7 @@ import { useConsumer, useRefresh, useStream } from '../../api/queries';
 import type { Consumer, ConsumerPatch } from '../../api/types';
 import { type Change, changesOf, diffText, toPatch } from '../../lib/changes';
 import { consumerEditTabs } from '../../lib/code-tabs';
-import { type ConsumerForm, consumerErrors, consumerSentence, fromConsumer, toConsumer } from '../../lib/consumer-model';
+import { type ConsumerForm, consumerErrors, consumerReadings, consumerSentence, fromConsumer, toConsumer } from '../../lib/consumer-model';
 import { mergeRows } from '../../lib/merge';
 import { Button, ButtonLink } from '../../ui/Button';
 import { CodeTabs } from '../../ui/Code';
@@ -17,6 +17,7 @@ import { PageHead } from '../../ui/Page';
 import { Loading } from '../../ui/states';
 import { noteDone } from '../../ui/done-notes';
 import { ConsumerFields, type ConsumerFormApi, consumerReasons } from './ConsumerFields';
+import { allRead } from '../../lib/typed/reading';
 
 export function ConsumerEditPage() {
   const { account, stream, consumer: name } = useParams({ from: '/accounts/$account/streams/$stream/consumers/$consumer/edit' });
@@ -124,7 +125,7 @@ function Editor({ start, account, onRestart }: { start: Consumer; account: strin
             <p style={{ fontSize: 'var(--t-lg)', lineHeight: '24px', margin: '4px 0 18px' }} aria-live="polite">
               {consumerSentence(form.values)}
             </p>
-            <CodeTabs tabs={[{ name: 'Diff', language: 'diff', text: diffText(list) }, ...consumerEditTabs(account, start, toPatch(list) as ConsumerPatch, { account_id: account, stream_name: start.stream_name, ...toConsumer(form.values) })]} label="The same as code" />
+            <CodeTabs tabs={!allRead(consumerReadings(form.values)) ? [] : [{ name: 'Diff', language: 'diff', text: diffText(list) }, ...consumerEditTabs(account, start, toPatch(list) as ConsumerPatch, { account_id: account, stream_name: start.stream_name, ...toConsumer(form.values) })]} label="The same as code" />
           </aside>
         </div>
       )}

@@ -2,7 +2,7 @@ import type { UseFormReturnType } from '@mantine/form';
 import type { ApiError } from '../../api/error';
 import type { Stream } from '../../api/types';
 import type { ConsumerForm } from '../../lib/consumer-model';
-import { inputProps, textProps } from '../../lib/form-input';
+import { textProps } from '../../lib/form-input';
 import { count } from '../../lib/format';
 import { subjectsOverlap } from '../../lib/subject';
 import { Choice, Field } from '../../ui/Field';
@@ -10,6 +10,7 @@ import { CheckField, Locked, More, TextField } from '../../ui/FormFields';
 import { MetadataField, NameField } from '../streams/SharedFields';
 import { SubjectInput } from '../streams/SubjectInput';
 import { Acknowledgement, Lifetime, PullOrPush } from './ConsumerFieldsMore';
+import { PercentField, SequenceField, TimeField } from '../../ui/TypedFields';
 
 export type ConsumerFormApi = UseFormReturnType<ConsumerForm & Record<string, unknown>>;
 
@@ -104,15 +105,9 @@ export function ConsumerFields({ form, streamName, stream, taken, editing }: Pro
             <Choice label="Start with" value={values.deliver} onChange={(value) => form.setFieldValue('deliver', value)} options={DELIVER} />
           )}
           {!editing && values.deliver === 'by_start_sequence' ? (
-            <Field label="Sequence" error={form.errors.startSeq} help={stream ? `Kept now: ${count(stream.state.first_seq)} to ${count(stream.state.last_seq)}.` : null}>
-              {(id, described) => (
-                <span className={form.errors.startSeq ? 'input mono wrong' : 'input mono'} style={{ maxWidth: 220 }}>
-                  <input id={id} inputMode="numeric" aria-describedby={described} {...inputProps(form, 'startSeq')} />
-                </span>
-              )}
-            </Field>
+            <SequenceField label="Sequence" placeholder="" {...textProps(form, 'startSeq')} help={stream ? `Kept now: ${count(stream.state.first_seq)} to ${count(stream.state.last_seq)}.` : null} />
           ) : null}
-          {!editing && values.deliver === 'by_start_time' ? <TextField form={form} path="startTime" label="Time" mono placeholder="2026-11-30T09:00:00Z" /> : null}
+          {!editing && values.deliver === 'by_start_time' ? <TimeField label="Time" {...textProps(form, 'startTime')} /> : null}
           <CheckField checked={values.headersOnly} onChange={(checked) => form.setFieldValue('headersOnly', checked)} text="Deliver headers only, no payload" />
           <More title="Replay, sampling" open={(!editing && values.replay === 'original') || values.sample !== ''}>
             {editing ? (
@@ -129,13 +124,13 @@ export function ConsumerFields({ form, streamName, stream, taken, editing }: Pro
                 ]}
               />
             )}
-            <TextField form={form} path="sample" label="Sample acknowledgements" optional placeholder="0" help="Percent of them that are reported with their latency." />
+            <PercentField label="Sample acknowledgements" {...textProps(form, 'sample')} optional placeholder="0" help="Percent of them that are reported with their latency." />
           </More>
         </div>
       </div>
       <Acknowledgement form={form} editing={editing} />
       <PullOrPush form={form} editing={editing} />
-      <Lifetime form={form} editing={editing} />
+      <Lifetime form={form} editing={editing} streamReplicas={stream?.num_replicas ?? 1} />
     </>
   );
 }

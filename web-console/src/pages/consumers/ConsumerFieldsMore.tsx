@@ -1,21 +1,19 @@
 import type { ConsumerForm } from '../../lib/consumer-model';
-import { FORM_UNITS, type FormUnit } from '../../lib/duration';
 import { Choice, Field } from '../../ui/Field';
 import { CheckField, Locked, More, TextField } from '../../ui/FormFields';
-import { AmountField } from '../streams/AmountField';
 import { SubjectInput } from '../streams/SubjectInput';
 import type { ConsumerFormApi } from './ConsumerFields';
-import { textProps } from '../../lib/form-input';
+import { textProps, unitProps } from '../../lib/form-input';
+import { CountField, DurationField, DurationsField, SizeField } from '../../ui/TypedFields';
+import { BROKER_HAS } from '../../lib/broker-features';
+import { durationWords } from '../../lib/duration';
+import { replicasOf } from '../../lib/replicas';
+import { readDuration } from '../../lib/typed/duration';
+import { valueOf } from '../../lib/typed/reading';
 
 interface Props {
   form: ConsumerFormApi;
   editing: ConsumerForm | undefined;
-}
-
-type UnitPath = 'ackWaitUnit' | 'inactiveUnit' | 'maxExpiresUnit' | 'priorityTimeoutUnit' | 'heartbeatUnit';
-
-function unit(form: ConsumerFormApi, path: UnitPath) {
-  return { value: form.values[path], options: FORM_UNITS, onChange: (next: FormUnit) => form.setFieldValue(path, next) };
 }
 
 export function Acknowledgement({ form, editing }: Props) {
@@ -38,10 +36,10 @@ export function Acknowledgement({ form, editing }: Props) {
         {values.ack === 'none' ? null : (
           <>
             <div className="pair">
-              <AmountField label="Wait for the ack" placeholder="30" help="After that it comes again." {...textProps(form, 'ackWait')} unit={unit(form, 'ackWaitUnit')} />
-              <AmountField label="Deliver at most" help="Times, for one message." {...textProps(form, 'maxDeliver')} />
-              <AmountField label="Out for ack at once" help="Messages; then delivery pauses. Default 1,000." {...textProps(form, 'maxAckPending')} />
-              <TextField form={form} path="backoff" label="Waits between tries" mono optional placeholder="1s 30s 5m" help="In place of the wait for the ack; the last one repeats." />
+              <DurationField label="Wait for the ack" placeholder="30" help="After that it comes again." {...textProps(form, 'ackWait')} {...unitProps(form, 'ackWaitUnit')} />
+              <CountField label="Deliver at most" help="Times, for one message." {...textProps(form, 'maxDeliver')} />
+              <CountField label="Out for ack at once" help="Messages; then delivery pauses. Default 1,000." {...textProps(form, 'maxAckPending')} />
+              <DurationsField label="Waits between tries" optional {...textProps(form, 'backoff')} placeholder="1s 30s 5m" help="In place of the wait for the ack; the last one repeats." />
             </div>
           </>
         )}
@@ -52,6 +50,8 @@ export function Acknowledgement({ form, editing }: Props) {
 
 export function PullOrPush({ form, editing }: Props) {
   const values = form.values;
+  const priorities = BROKER_HAS.priorityGroups || (editing !== undefined && editing.priority !== 'none');
+  const heartbeat = valueOf(readDuration(values.heartbeat, values.heartbeatUnit));
   const pullSet = values.maxBatch !== '' || values.maxBytes !== '' || values.maxExpires !== '' || values.priority !== 'none';
   return (
     <div className="form-group">
@@ -72,51 +72,53 @@ export function PullOrPush({ form, editing }: Props) {
           />
         )}
         {values.type === 'pull' ? (
-          <More title="Limits of a pull, priority groups" open={pullSet}>
+          <More title={priorities ? 'Limits of a pull, priority groups' : 'Limits of a pull'} open={pullSet}>
             <div className="pair">
               {editing ? (
                 <Locked label="Pulls that may wait" value={values.maxWaiting || '512'} why="Fixed when the consumer is made." />
               ) : (
-                <AmountField label="Pulls that may wait" placeholder="512" {...textProps(form, 'maxWaiting')} />
+                <CountField label="Pulls that may wait" placeholder="512" {...textProps(form, 'maxWaiting')} />
               )}
-              <AmountField label="Messages a pull" {...textProps(form, 'maxBatch')} />
-              <AmountField label="Bytes a pull" {...textProps(form, 'maxBytes')} />
-              <AmountField label="Longest wait of a pull" {...textProps(form, 'maxExpires')} unit={unit(form, 'maxExpiresUnit')} />
+              <CountField label="Messages a pull" {...textProps(form, 'maxBatch')} />
+              <SizeField label="Bytes a pull" unit="B" {...textProps(form, 'maxBytes')} />
+              <DurationField label="Longest wait of a pull" {...textProps(form, 'maxExpires')} {...unitProps(form, 'maxExpiresUnit')} />
             </div>
-            <Choice
-              label="Priority"
-              value={values.priority}
-              onChange={(value) => form.setFieldValue('priority', value)}
-              options={[
-                { value: 'none', label: 'None' },
-                { value: 'overflow', label: 'Overflow' },
-                { value: 'pinned_client', label: 'One pinned client' },
-                { value: 'prioritized', label: 'By priority' },
-              ]}
-              help="Which of several clients gets messages first."
-            />
+            {priorities ? (
+              <Choice
+                label="Priority"
+                value={values.priority}
+                onChange={(value) => form.setFieldValue('priority', value)}
+                options={[
+                  { value: 'none', label: 'None' },
+                  { value: 'overflow', label: 'Overflow' },
+                  { value: 'pinned_client', label: 'One pinned client' },
+                  { value: 'prioritized', label: 'By priority' },
+                ]}
+                help="Which of several clients gets messages first."
+              />
+            ) : null}
             {values.priority === 'none' ? null : (
               <Field label="Groups" error={form.errors.groups}>
                 {(id, described) => (
-                  <SubjectInput id={id} describedBy={described} subjects={values.groups} wrong={Boolean(form.errors.groups)} placeholder="workers" onChange={(groups) => form.setFieldValue('groups', groups)} />
+                  <SubjectInput id={id} describedBy={described} subjects={values.groups} wrong={Boolean(form.errors.groups)} plain placeholder="workers" onChange={(groups) => form.setFieldValue('groups', groups)} />
                 )}
               </Field>
             )}
             {values.priority === 'pinned_client' ? (
-              <AmountField label="Unpin after silence of" placeholder="120" {...textProps(form, 'priorityTimeout')} unit={unit(form, 'priorityTimeoutUnit')} />
+              <DurationField label="Unpin after silence of" placeholder="120" {...textProps(form, 'priorityTimeout')} {...unitProps(form, 'priorityTimeoutUnit')} />
             ) : null}
           </More>
         ) : (
           <>
             <div className="pair">
-              <TextField form={form} path="deliverSubject" label="Delivers to" mono placeholder="work.orders" />
+              <TextField form={form} path="deliverSubject" label="Delivers to" mono subject placeholder="work.orders" />
               <TextField form={form} path="deliverGroup" label="Queue group" mono optional />
               {editing ? (
-                <Locked label="Heartbeat" value={values.heartbeat ? `${values.heartbeat} ${values.heartbeatUnit}` : 'none'} why="Fixed when the consumer is made." />
+                <Locked label="Heartbeat" value={heartbeat ? durationWords(heartbeat) : 'none'} why="Fixed when the consumer is made." />
               ) : (
-                <AmountField label="Heartbeat when idle" placeholder="none" {...textProps(form, 'heartbeat')} unit={unit(form, 'heartbeatUnit')} />
+                <DurationField label="Heartbeat when idle" placeholder="none" {...textProps(form, 'heartbeat')} {...unitProps(form, 'heartbeatUnit')} />
               )}
-              <AmountField label="Bits a second at most" {...textProps(form, 'rateLimit')} />
+              <CountField label="Bits a second at most" {...textProps(form, 'rateLimit')} />
             </div>
             <CheckField checked={values.flowControl} onChange={(checked) => form.setFieldValue('flowControl', checked)} text="Flow control" help="The broker waits for slow clients." fixed={editing ? 'Fixed when the consumer is made.' : undefined} />
           </>
@@ -126,18 +128,20 @@ export function PullOrPush({ form, editing }: Props) {
   );
 }
 
-export function Lifetime({ form, editing }: Props) {
+export function Lifetime({ form, editing, streamReplicas }: Props & { streamReplicas: number }) {
   const values = form.values;
+  // A consumer has at most as many replicas as its stream.
+  const replicas = [1, 2, 3, 4, 5].filter((n) => (n % 2 && n <= streamReplicas) || String(n) === editing?.replicas).map(replicasOf);
   return (
     <div className="form-group">
       <h2>Lifetime</h2>
       <div>
-        <AmountField
+        <DurationField
           label="Removed when idle for"
           placeholder="never"
           help={values.inactive ? 'Ephemeral: it ends when no client used it for so long.' : 'Durable: it keeps its place while no client is connected.'}
           {...textProps(form, 'inactive')}
-          unit={unit(form, 'inactiveUnit')}
+          {...unitProps(form, 'inactiveUnit')}
         />
         <More title="Replicas, memory" open={values.replicas !== '0' || values.memory}>
           <Choice
@@ -145,12 +149,7 @@ export function Lifetime({ form, editing }: Props) {
             short
             value={values.replicas}
             onChange={(value) => form.setFieldValue('replicas', value)}
-            options={[
-              { value: '0', label: 'As the stream' },
-              { value: '1', label: '1' },
-              { value: '3', label: '3' },
-              { value: '5', label: '5' },
-            ]}
+            options={[{ value: '0' as const, label: 'As the stream' }, ...replicas.map((value) => ({ value, label: value }))]}
           />
           <CheckField checked={values.memory} onChange={(checked) => form.setFieldValue('memory', checked)} text="Keep its state in memory only" help="Faster; its place is lost when its nodes restart." fixed={editing ? 'Fixed when the consumer is made.' : undefined} />
         </More>

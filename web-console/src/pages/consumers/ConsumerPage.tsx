@@ -31,6 +31,7 @@ import { Loading, Note, Reconnecting } from '../../ui/states';
 import { noteDone } from '../../ui/done-notes';
 import { PauseDialog, resume } from './PauseDialog';
 import { ResetDialog } from './ResetDialog';
+import { natsCommand } from '../../lib/shell';
 
 const SETTINGS: [keyof Consumer, string][] = [
   ['deliver_policy', 'Deliver'],
@@ -285,10 +286,10 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
               </tbody>
             </table>
           </Section>
-          <Section title="The same from a terminal">
+          <Section title="The same from a terminal" aside="both only read">
             <div className="stack" style={{ maxWidth: 640 }}>
-              <Command>{`nats consumer info ${stream.name} ${consumer.name}`}</Command>
-              {consumer.type === 'pull' ? <Command>{`nats consumer next ${stream.name} ${consumer.name} --count 10 --ack`}</Command> : null}
+              <Command>{natsCommand('consumer info', [stream.name, consumer.name])}</Command>
+              <Command>{natsCommand('consumer report', [stream.name])}</Command>
             </div>
           </Section>
         </div>

@@ -3,7 +3,6 @@ import { api, newIdempotencyKey } from '../../api/client';
 import { asApiError } from '../../api/error';
 import { useRefresh } from '../../api/queries';
 import type { Consumer } from '../../api/types';
-import { shell } from '../../lib/code-tabs';
 import { dateTime } from '../../lib/format';
 import { usePrefs } from '../../lib/prefs';
 import { useNow } from '../../lib/use-now';
@@ -12,17 +11,19 @@ import { Command } from '../../ui/Copy';
 import { Dialog } from '../../ui/Dialog';
 import { ErrorLine } from '../../ui/ErrorPanel';
 import { Choice } from '../../ui/Field';
-import { PlainField } from '../../ui/FormFields';
 import { noteDone } from '../../ui/done-notes';
+import { natsCommand } from '../../lib/shell';
+import { andThen, problemOf, type Reading, value, valueOf, wrong } from '../../lib/typed/reading';
+import { type Clock, readTime } from '../../lib/typed/time';
+import { TimeField } from '../../ui/TypedFields';
 
 const SPANS = { '10m': 600_000, '1h': 3_600_000, '24h': 86_400_000 } as const;
 type Span = keyof typeof SPANS | 'until';
 
-/** The moment a choice stands for; null while the typed time is none. */
-export function pauseEnd(span: Span, typed: string, now: number): string | null {
-  if (span !== 'until') return new Date(now + SPANS[span]).toISOString();
-  const at = Date.parse(typed);
-  return Number.isNaN(at) || at <= now ? null : new Date(at).toISOString();
+/** The moment that a choice stands for. */
+function pauseEnd(span: Span, typed: string, clock: Clock): Reading<string> {
+  if (span !== 'until') return value(new Date(clock.now + SPANS[span]).toISOString());
+  return andThen(readTime(typed, clock), (at) => (Date.parse(at) > clock.now ? value(at) : wrong(`${dateTime(at, clock.zone)} is not a time to come.`)));
 }
 
 export async function resume(account: string, consumer: Consumer): Promise<void> {
@@ -46,15 +47,15 @@ export function PauseDialog({ account, consumer, opened, onClose }: { account: s
   const [typed, setTyped] = useState('');
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>(null);
-  const until = pauseEnd(span, typed, now);
-  const wrong = until === null && typed !== '' ? `${typed} is not a time to come; write it like 2026-11-30T18:00:00Z.` : null;
+  const reading = pauseEnd(span, typed, { zone, now });
+  const until = valueOf(reading);
 
   const close = () => {
     setError(null);
     onClose();
   };
   const run = async () => {
-    const end = pauseEnd(span, typed, Date.now());
+    const end = valueOf(pauseEnd(span, typed, { zone, now: Date.now() }));
     if (!end || busy) return;
     setBusy(true);
     setError(null);
@@ -107,10 +108,10 @@ export function PauseDialog({ account, consumer, opened, onClose }: { account: s
         ]}
       />
       {span === 'until' ? (
-        <PlainField label="Time" mono value={typed} onChange={setTyped} error={wrong} placeholder="2026-11-30T18:00:00Z" help="With a zone: Z is UTC." />
+        <TimeField label="Time" value={typed} onChange={setTyped} error={problemOf(reading)} placeholder="tomorrow 09:00" />
       ) : null}
       {until ? <p className="small ink2">It goes on by itself at {dateTime(until, zone)}, or when you resume it.</p> : null}
-      <Command>{`nats consumer pause ${shell(consumer.stream_name)} ${shell(consumer.name)} ${until && span === 'until' ? shell(until.slice(0, 19).replace('T', ' ')) : span} --force`}</Command>
+      {until ? <Command>{natsCommand('consumer pause', [consumer.stream_name, consumer.name, span === 'until' ? until.slice(0, 19).replace('T', ' ') : span], ['--force'])}</Command> : null}
       {error ? <ErrorLine error={asApiError(error)} /> : null}
     </Dialog>
   );

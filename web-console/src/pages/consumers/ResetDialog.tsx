@@ -3,13 +3,14 @@ import { api, newIdempotencyKey } from '../../api/client';
 import { asApiError } from '../../api/error';
 import { useRefresh } from '../../api/queries';
 import type { Consumer, Stream } from '../../api/types';
-import { sequenceProblem } from '../../lib/amount';
 import { count } from '../../lib/format';
 import { Button } from '../../ui/Button';
 import { Dialog } from '../../ui/Dialog';
 import { ErrorLine } from '../../ui/ErrorPanel';
-import { PlainField } from '../../ui/FormFields';
 import { noteDone } from '../../ui/done-notes';
+import { readSequence } from '../../lib/typed/count';
+import { problemOf } from '../../lib/typed/reading';
+import { SequenceField } from '../../ui/TypedFields';
 
 /** Moves a consumer to another sequence; what lies between is delivered again, or skipped. */
 export function ResetDialog({ account, consumer, stream, opened, onClose }: { account: string; consumer: Consumer; stream: Stream; opened: boolean; onClose: () => void }) {
@@ -17,8 +18,9 @@ export function ResetDialog({ account, consumer, stream, opened, onClose }: { ac
   const [seq, setSeq] = useState('');
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>(null);
-  const wrong = sequenceProblem(seq);
-  const next = seq && !wrong ? BigInt(seq) : null;
+  const reading = readSequence(seq);
+  const wrong = problemOf(reading);
+  const next = reading.state === 'value' ? BigInt(reading.value) : null;
   const floor = BigInt(consumer.ack_floor.stream_seq) + 1n;
   const close = () => {
     setError(null);
@@ -30,7 +32,7 @@ export function ResetDialog({ account, consumer, stream, opened, onClose }: { ac
     try {
       await api.POST('/v1/accounts/{account}/streams/{stream}/consumers/{consumer}/actions/reset', {
         params: { path: { account, stream: stream.name, consumer: consumer.name }, header: { 'Idempotency-Key': newIdempotencyKey() } },
-        body: seq ? { seq: seq.trim() } : {},
+        body: next === null ? {} : { seq: next.toString() },
       });
       await refresh('consumer', 'consumers');
       noteDone(`Consumer ${consumer.name} goes on at ${count(next ?? floor)}.`);
@@ -63,7 +65,7 @@ export function ResetDialog({ account, consumer, stream, opened, onClose }: { ac
         </>
       }
     >
-      <PlainField label="Next sequence" mono optional value={seq} onChange={setSeq} error={wrong} placeholder={floor.toString()} help="Empty starts at the first one that is not acknowledged." />
+      <SequenceField label="Next sequence" optional value={seq} onChange={setSeq} error={wrong} placeholder={floor.toString()} help="Empty starts at the first one that is not acknowledged." />
       {next === null || next === floor ? null : (
         <p className="small ink2">
           {next < floor ? `${count(floor - next)} sequences that were acknowledged come again.` : `${count(next - floor)} sequences are skipped and not delivered to it.`}

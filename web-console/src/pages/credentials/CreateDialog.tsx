@@ -3,13 +3,15 @@ import { api, body, newIdempotencyKey } from '../../api/client';
 import { type ApiError, asApiError } from '../../api/error';
 import { useRefresh } from '../../api/queries';
 import type { CredentialResult, SigningKeyGroup, User } from '../../api/types';
-import { type FormUnit, formToMs, toDuration } from '../../lib/duration';
+import type { FormUnit } from '../../lib/duration';
 import { looksLikeSeed, userKeyProblem } from '../../lib/nkey';
 import { Button } from '../../ui/Button';
 import { Command } from '../../ui/Copy';
 import { Dialog } from '../../ui/Dialog';
 import { ErrorLine } from '../../ui/ErrorPanel';
 import { Choice, Field } from '../../ui/Field';
+import { lifeDuration, lifeProblem } from '../../lib/scopes';
+import { DurationField } from '../../ui/TypedFields';
 
 /** What the caller gets once, and keeps in memory only while its dialog is open. */
 export interface Issued {
@@ -56,8 +58,7 @@ export function CreateDialog({ opened, onClose, account, groups, forUser, takenN
 
   const wrongName = forUser ? null : nameProblem(name, takenNames);
   const wrongKey = kind === 'own' ? userKeyProblem(publicKey) : null;
-  const lifetime = Number(ttl);
-  const wrongTtl = !Number.isFinite(lifetime) || lifetime <= 0 ? `${ttl || 'Nothing'} is not a lifetime.` : formToMs(lifetime, unit) > formToMs(365, 'days') ? 'A credential ends after 365 days at most.' : formToMs(lifetime, unit) < 60_000 ? 'A credential lives for a minute at least.' : null;
+  const wrongTtl = lifeProblem(ttl, unit, 365);
   const wrong = wrongName ?? wrongKey ?? wrongTtl;
 
   const close = () => {
@@ -76,7 +77,7 @@ export function CreateDialog({ opened, onClose, account, groups, forUser, takenN
     setBusy(true);
     setFailure(null);
     const request = {
-      ttl: toDuration(formToMs(lifetime, unit)),
+      ttl: lifeDuration(ttl, unit),
       ...(kind === 'own' ? { public_key: publicKey.trim() } : {}),
     };
     const content = JSON.stringify([forUser?.id ?? name, group, request]);
@@ -223,18 +224,7 @@ export function CreateDialog({ opened, onClose, account, groups, forUser, takenN
             </div>
           </>
         ) : null}
-        <Field label="Ends after" error={wrongTtl} help="Default 90 days, a year at most. A client with an ended credential is disconnected.">
-          {(id, described) => (
-            <span className={wrongTtl ? 'input wrong' : 'input'} style={{ maxWidth: 220 }}>
-              <input id={id} inputMode="decimal" value={ttl} aria-describedby={described} onChange={(event) => setTtl(event.target.value)} />
-              <select className="unit-select" aria-label="Unit of ends after" value={unit} onChange={(event) => setUnit(event.target.value as FormUnit)}>
-                <option>minutes</option>
-                <option>hours</option>
-                <option>days</option>
-              </select>
-            </span>
-          )}
-        </Field>
+        <DurationField label="Ends after" placeholder="" value={ttl} onChange={setTtl} unit={unit} onUnit={setUnit} error={wrongTtl} help="Default 90 days, a year at most. A client with an ended credential is disconnected." />
       </form>
       {failure ? <ErrorLine error={failure} /> : null}
     </Dialog>

@@ -16,13 +16,13 @@ import { PageHead } from '../../ui/Page';
 import { CopyTerraform } from '../../ui/Terraform';
 import { ShortKey } from '../../ui/ShortKey';
 import { StateMark } from '../../ui/StateMark';
-import { SubjectList } from '../../ui/SubjectChip';
 import { Empty, Loading, Reconnecting } from '../../ui/states';
 import { noteDone } from '../../ui/done-notes';
 import { CreateDialog, type Issued } from './CreateDialog';
 import { ReadyDialog } from './ReadyDialog';
 import { RevocationsTab } from './RevocationsTab';
 import { IssuanceTable, UsersTable } from './UsersTable';
+import { SubjectRights } from './SubjectRights';
 
 const TABS = { Users: undefined, 'Signing-key groups': 'groups', Issuances: 'issuances', Revocations: 'revocations' } as const;
 type TabName = keyof typeof TABS;
@@ -53,8 +53,8 @@ function GroupsTab({ groups }: { groups: readonly SigningKeyGroup[] }) {
                 {group.description ? <span className="tiny ink3">{group.description}</span> : null}
               </div>
             </td>
-            <td>{group.template.publish?.allow?.length ? <SubjectList subjects={group.template.publish.allow} most={3} /> : <span className="ink2">everything</span>}</td>
-            <td className="from-desk">{group.template.subscribe?.allow?.length ? <SubjectList subjects={group.template.subscribe.allow} most={3} /> : <span className="ink2">everything</span>}</td>
+            <td><SubjectRights group={group} side="publish" /></td>
+            <td className="from-desk"><SubjectRights group={group} side="subscribe" /></td>
             <td className="num from-desk">{group.user_count}</td>
             <td className="ink2 from-desk from-1060">{group.public_key ? <ShortKey text={group.public_key} what={`signing key of ${group.name}`} /> : '–'}</td>
             <td>

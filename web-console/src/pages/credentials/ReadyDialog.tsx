@@ -3,17 +3,17 @@ import { useNavigate } from '@tanstack/react-router';
 import { useState } from 'react';
 import { useConnectInfo, useUserIssuances } from '../../api/queries';
 import type { SigningKeyGroup } from '../../api/types';
-import { hiddenCreds, joinCommand, shownCreds } from '../../lib/creds';
+import { fileStem, hiddenCreds, joinCommand, shownCreds } from '../../lib/creds';
 import { dateTime, fromNow } from '../../lib/format';
 import { usePrefs } from '../../lib/prefs';
-import { shell } from '../../lib/code-tabs';
 import { useNow } from '../../lib/use-now';
 import { Button } from '../../ui/Button';
 import { Command, CopyButton } from '../../ui/Copy';
 import { Dialog } from '../../ui/Dialog';
-import { SubjectList } from '../../ui/SubjectChip';
 import { Note } from '../../ui/states';
 import type { Issued } from './CreateDialog';
+import { contextCommand } from '../../lib/snippets';
+import { SubjectRights } from './SubjectRights';
 
 function download(name: string, text: string): void {
   const url = URL.createObjectURL(new Blob([text], { type: 'text/plain' }));
@@ -53,12 +53,10 @@ export function ReadyDialog({ issued, account, group, onDone }: Props) {
   const [asked, setAsked] = useState(false);
   const own = issued.creds === null;
   const text = issued.creds ?? issued.jwt ?? '';
-  const stem = issued.user.name.replace(/[^A-Za-z0-9_.-]+/g, '-');
+  const stem = fileStem(issued.user.name);
   const file = `${stem}.${own ? 'jwt' : 'creds'}`;
-  const context = issued.user.name.replace(/[^A-Za-z0-9_-]+/g, '-');
   const url = info.data?.client_urls[0] ?? 'nats://127.0.0.1:4222';
   const connected = issuances.data?.find((entry) => entry.id === issued.issuance.id)?.first_connected_at;
-  const permissions = group?.template;
 
   const leave = (then?: () => void) => {
     if (!stored && !own) {
@@ -152,21 +150,21 @@ export function ReadyDialog({ issued, account, group, onDone }: Props) {
       ) : null}
       <div>
         <div className="label" style={{ marginBottom: 4 }}>
-          Save it as a nats context
+          Save it as a nats context, in the folder where the file stays
         </div>
         <Command>
-          {`nats context save ${shell(context)} --server ${shell(url)} --creds ./${shell(`${stem}.creds`)} --select`}
+          {contextCommand({ url, creds: `${stem}.creds`, user: issued.user.name })}
         </Command>
       </div>
       <dl className="pairs">
         <dt>Group</dt>
         <dd className="mono">{issued.user.signing_key_group_name}</dd>
-        {permissions ? (
+        {group ? (
           <>
             <dt>May publish</dt>
-            <dd>{permissions.publish?.allow?.length ? <SubjectList subjects={permissions.publish.allow} most={4} /> : 'every subject of the account'}</dd>
+            <dd><SubjectRights group={group} side="publish" /></dd>
             <dt>May subscribe</dt>
-            <dd>{permissions.subscribe?.allow?.length ? <SubjectList subjects={permissions.subscribe.allow} most={4} /> : 'every subject of the account'}</dd>
+            <dd><SubjectRights group={group} side="subscribe" /></dd>
           </>
         ) : null}
         <dt>Ends</dt>

@@ -5,9 +5,8 @@ import { api } from '../../api/client';
 import { useRefresh } from '../../api/queries';
 import type { Issuance, Revocation } from '../../api/types';
 import { exactTime, fromNow } from '../../lib/format';
-import { timeProblem } from '../../lib/amount';
 import { looksLikeSeed, userKeyProblem } from '../../lib/nkey';
-import { usePrefs } from '../../lib/prefs';
+import { currentClock, usePrefs } from '../../lib/prefs';
 import { useCall } from '../../lib/use-call';
 import { useNow } from '../../lib/use-now';
 import { Button } from '../../ui/Button';
@@ -21,6 +20,9 @@ import { CopyTerraform } from '../../ui/Terraform';
 import { Exact } from '../../ui/Tip';
 import { Empty } from '../../ui/states';
 import { noteDone } from '../../ui/done-notes';
+import { problemOf, valueOf } from '../../lib/typed/reading';
+import { readTime } from '../../lib/typed/time';
+import { TimeField } from '../../ui/TypedFields';
 
 interface Props {
   account: string;
@@ -135,7 +137,7 @@ function RevokeDialog({ account, onClose }: { account: string; onClose: () => vo
   const [reason, setReason] = useState('');
   const [seed, setSeed] = useState(false);
   const wrongKey = which === 'one' ? userKeyProblem(key) : null;
-  const wrongTime = timeProblem(before);
+  const wrongTime = problemOf(readTime(before, currentClock()));
   return (
     <FormDialog
       opened
@@ -147,7 +149,8 @@ function RevokeDialog({ account, onClose }: { account: string; onClose: () => vo
       blocked={wrongKey ?? wrongTime ?? null}
       call={call}
       onSubmit={async () => {
-        const body = { public_key: which === 'all' ? '*' : key.trim(), ...(before ? { before: new Date(before).toISOString() } : {}), ...(reason ? { reason } : {}) };
+        const until = valueOf(readTime(before, currentClock()));
+        const body = { public_key: which === 'all' ? '*' : key.trim(), ...(until ? { before: until } : {}), ...(reason ? { reason } : {}) };
         const done = await call.run(async (idempotency) => {
           await api.POST('/v1/accounts/{account}/revocations', { params: { path: { account }, header: { 'Idempotency-Key': idempotency } }, body });
           await refresh('revocations', 'issuances', 'user-issuances', 'users');
@@ -182,7 +185,7 @@ function RevokeDialog({ account, onClose }: { account: string; onClose: () => vo
           placeholder="U…"
         />
       ) : null}
-      <PlainField label="Issued until" mono optional value={before} onChange={setBefore} error={wrongTime} placeholder="now" help="JWTs issued later stay good." />
+      <TimeField label="Issued until" optional value={before} onChange={setBefore} error={wrongTime} placeholder="now" help="JWTs issued later stay good." />
       <PlainField label="Why" optional value={reason} onChange={setReason} help="Kept with the revocation and in the audit log." />
     </FormDialog>
   );

@@ -4,13 +4,13 @@ import { useRefresh } from '../../api/queries';
 import { useProjects } from '../../api/resources';
 import type { ApiTokenResult, TokenScope } from '../../api/types';
 import { useHere } from '../../frame/here';
-import { type FormUnit } from '../../lib/duration';
 import { EMPTY_TOKEN, SCOPE_ROWS, type TokenForm, tokenErrors, toToken } from '../../lib/scopes';
 import { useCall } from '../../lib/use-call';
 import { Choice, Field } from '../../ui/Field';
 import { FormDialog } from '../../ui/FormDialog';
 import { CheckField, PlainField } from '../../ui/FormFields';
 import { SubjectInput } from '../streams/SubjectInput';
+import { DurationField } from '../../ui/TypedFields';
 
 interface Props {
   /** The service account it belongs to; null for a personal token. */
@@ -141,26 +141,9 @@ export function TokenDialog({ owner, taken, onClose, onMade }: Props) {
         </fieldset>
       ) : null}
       <Field label="Only from addresses" optional error={reasons.cidrs ?? errors.cidrs} help="Enter or comma adds a range such as 203.0.113.0/24. Empty: from anywhere.">
-        {(id, described) => <SubjectInput id={id} describedBy={described} subjects={form.cidrs} wrong={Boolean(errors.cidrs)} placeholder="203.0.113.0/24" onChange={(cidrs) => set('cidrs', cidrs)} />}
+        {(id, described) => <SubjectInput id={id} describedBy={described} subjects={form.cidrs} wrong={Boolean(errors.cidrs)} plain placeholder="203.0.113.0/24" onChange={(cidrs) => set('cidrs', cidrs)} />}
       </Field>
-      <LifeField life={form.life} unit={form.lifeUnit} error={errors.life} onLife={(value) => set('life', value)} onUnit={(unit) => set('lifeUnit', unit)} help="Default 90 days, 366 at most." />
+      <DurationField label="Ends after" placeholder="" value={form.life} unit={form.lifeUnit} error={errors.life} onChange={(value) => set('life', value)} onUnit={(unit) => set('lifeUnit', unit)} help="Default 90 days, 366 at most." />
     </FormDialog>
-  );
-}
-
-export function LifeField({ life, unit, error, onLife, onUnit, help, label = 'Ends after' }: { life: string; unit: FormUnit; error: React.ReactNode; onLife: (value: string) => void; onUnit: (unit: FormUnit) => void; help: string; label?: string }) {
-  return (
-    <Field label={label} error={error} help={help}>
-      {(id, described) => (
-        <span className={error ? 'input wrong' : 'input'} style={{ maxWidth: 220 }}>
-          <input id={id} inputMode="decimal" autoComplete="off" value={life} aria-describedby={described} onChange={(event) => onLife(event.target.value)} />
-          <select className="unit-select" aria-label={`Unit of ${label.toLowerCase()}`} value={unit} onChange={(event) => onUnit(event.target.value as FormUnit)}>
-            <option>minutes</option>
-            <option>hours</option>
-            <option>days</option>
-          </select>
-        </span>
-      )}
-    </Field>
   );
 }

@@ -2,10 +2,10 @@ import { useState } from 'react';
 import { api, body } from '../../api/client';
 import { useRefresh } from '../../api/queries';
 import type { ApiToken, ApiTokenResult } from '../../api/types';
-import { type FormUnit, formToMs, toDuration } from '../../lib/duration';
+import type { FormUnit } from '../../lib/duration';
 import { exactTime, fromNow } from '../../lib/format';
 import { usePrefs } from '../../lib/prefs';
-import { lifeProblem, scopeWords } from '../../lib/scopes';
+import { lifeDuration, lifeProblem, scopeWords } from '../../lib/scopes';
 import { useCall } from '../../lib/use-call';
 import { useNow } from '../../lib/use-now';
 import { Button } from '../../ui/Button';
@@ -15,7 +15,8 @@ import { StateMark, type State } from '../../ui/StateMark';
 import { CopyTerraform } from '../../ui/Terraform';
 import { Exact } from '../../ui/Tip';
 import { noteDone } from '../../ui/done-notes';
-import { LifeField } from './TokenDialog';
+import { readDuration } from '../../lib/typed/duration';
+import { DurationField } from '../../ui/TypedFields';
 
 const DAY = 86_400_000;
 
@@ -142,7 +143,8 @@ function RotateDialog({ token, onClose, onDone }: { token: ApiToken; onClose: ()
   const call = useCall();
   const [overlap, setOverlap] = useState('24');
   const [unit, setUnit] = useState<FormUnit>('hours');
-  const none = overlap.trim() === '' || Number(overlap) === 0;
+  const reading = readDuration(overlap, unit);
+  const none = reading.state === 'empty' || (reading.state === 'value' && reading.value === 0);
   const wrong = none ? null : lifeProblem(overlap, unit, 3);
   return (
     <FormDialog
@@ -158,7 +160,7 @@ function RotateDialog({ token, onClose, onDone }: { token: ApiToken; onClose: ()
       blocked={wrong}
       call={call}
       onSubmit={async () => {
-        const request = none ? {} : { overlap: toDuration(formToMs(Number(overlap), unit)) };
+        const request = none ? {} : { overlap: lifeDuration(overlap, unit) };
         let result: ApiTokenResult | null = null;
         const done = await call.run(async (key) => {
           const params = { path: { token: token.id }, header: { 'Idempotency-Key': key } };
@@ -170,7 +172,7 @@ function RotateDialog({ token, onClose, onDone }: { token: ApiToken; onClose: ()
         if (done && result) onDone(result);
       }}
     >
-      <LifeField label="Old secret works for" life={overlap} unit={unit} error={wrong} onLife={setOverlap} onUnit={setUnit} help={none ? 'Not at all: whoever uses the old one is refused at once.' : 'Beside the new one; 72 hours at most, 0 for not at all.'} />
+      <DurationField placeholder="not at all" label="Old secret works for" value={overlap} unit={unit} error={wrong} onChange={setOverlap} onUnit={setUnit} help={none ? 'Not at all: whoever uses the old one is refused at once.' : 'Beside the new one; 72 hours at most, 0 for not at all.'} />
     </FormDialog>
   );
 }

@@ -1,7 +1,7 @@
 import { useState } from 'react';
 import { api } from '../../api/client';
-import { useRefresh } from '../../api/queries';
-import type { Account } from '../../api/types';
+import { useGroups, useRefresh } from '../../api/queries';
+import type { Account, SigningKeyGroup } from '../../api/types';
 import { subjectProblem } from '../../lib/subject';
 import { useCall } from '../../lib/use-call';
 import { Button } from '../../ui/Button';
@@ -11,6 +11,8 @@ import { Section } from '../../ui/Page';
 import { SubjectList } from '../../ui/SubjectChip';
 import { noteDone } from '../../ui/done-notes';
 import { SubjectInput } from '../streams/SubjectInput';
+import { plural } from '../../lib/format';
+import { followsDefaults } from '../../lib/permissions';
 
 const FIELDS = [
   ['publish', 'allow', 'May publish'],
@@ -26,14 +28,26 @@ function listsOf(account: Account): Record<Key, string[]> {
   return { 'publish.allow': of('publish', 'allow'), 'publish.deny': of('publish', 'deny'), 'subscribe.allow': of('subscribe', 'allow'), 'subscribe.deny': of('subscribe', 'deny') };
 }
 
+/** Which groups the default permissions reach, with their users, and which they do not. */
+function reachWords(groups: readonly SigningKeyGroup[]): string {
+  const names = (some: readonly SigningKeyGroup[]) => `${some.length === 1 ? 'group' : 'groups'} ${some.map((group) => group.name).join(', ')}`;
+  const reached = groups.filter((group) => followsDefaults(group.template));
+  const others = groups.filter((group) => !followsDefaults(group.template));
+  if (reached.length === 0) return 'No user: every signing-key group has permissions of its own.';
+  const users = reached.reduce((sum, group) => sum + group.user_count, 0);
+  return `${plural(users, 'user')} of ${names(reached)}.${others.length ? ` Not ${names(others)}, with permissions of ${others.length === 1 ? 'its' : 'their'} own.` : ''}`;
+}
+
 /** What users may do whose signing-key group says nothing. */
 export function DefaultPermissions({ account, blocked }: { account: Account; blocked: string | null }) {
   const [editing, setEditing] = useState(false);
   const lists = listsOf(account);
+  const groups = useGroups(account.id).data;
+  const reach = groups ? reachWords(groups) : null;
   return (
     <Section
       title="Default permissions"
-      aside="of users whose signing-key group says nothing"
+      aside="of users whose signing-key group has no permissions of its own"
       end={
         <Button size="compact" blocked={blocked} onClick={() => setEditing(true)}>
           Change permissions
@@ -50,13 +64,19 @@ export function DefaultPermissions({ account, blocked }: { account: Account; blo
             </div>
           );
         })}
+        {reach ? (
+          <>
+            <dt>Apply to</dt>
+            <dd>{reach}</dd>
+          </>
+        ) : null}
       </dl>
-      {editing ? <EditDialog account={account} onClose={() => setEditing(false)} /> : null}
+      {editing ? <EditDialog account={account} reach={reach} onClose={() => setEditing(false)} /> : null}
     </Section>
   );
 }
 
-function EditDialog({ account, onClose }: { account: Account; onClose: () => void }) {
+function EditDialog({ account, reach, onClose }: { account: Account; reach: string | null; onClose: () => void }) {
   const refresh = useRefresh();
   const call = useCall();
   const [lists, setLists] = useState(listsOf(account));
@@ -70,7 +90,7 @@ function EditDialog({ account, onClose }: { account: Account; onClose: () => voi
       opened
       onClose={onClose}
       title="Change default permissions"
-      lead="Users whose group has a template of its own are not affected. Others are disconnected and come back with the new rights."
+      lead={`Clients that they apply to are disconnected and come back with the new rights.${reach ? ` ${reach}` : ''}`}
       act="Change permissions"
       blocked={wrong ? 'A subject needs mending.' : same ? 'Nothing is changed yet.' : null}
       call={call}

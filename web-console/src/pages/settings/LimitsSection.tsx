@@ -5,7 +5,7 @@ import { asApiError } from '../../api/error';
 import { useRefresh } from '../../api/queries';
 import type { Account, DryRun } from '../../api/types';
 import { bytes, count, share } from '../../lib/format';
-import { LIMIT_UNITS, type LimitField, type LimitForm, limitOf, limitProblem, LIMITS, limitsPatch, toLimitForm, usedOf } from '../../lib/limits-model';
+import { type LimitField, type LimitForm, limitOf, limitProblem, LIMITS, limitsPatch, toLimitForm, usedOf } from '../../lib/limits-model';
 import { useCall } from '../../lib/use-call';
 import { useDebounced } from '../../lib/use-debounced';
 import { Button } from '../../ui/Button';
@@ -15,7 +15,7 @@ import { Section } from '../../ui/Page';
 import { StateMark } from '../../ui/StateMark';
 import { Exact } from '../../ui/Tip';
 import { noteDone } from '../../ui/done-notes';
-import { AmountField } from '../streams/AmountField';
+import { CountField, SizeField } from '../../ui/TypedFields';
 
 export function LimitsSection({ account, blocked }: { account: Account; blocked: string | null }) {
   const [editing, setEditing] = useState(false);
@@ -107,17 +107,8 @@ function LimitsDialog({ account, onClose }: { account: Account; onClose: () => v
         {LIMITS.map((row) => {
           const form = forms[row.field];
           const set = (next: Partial<LimitForm>) => setForms((before) => ({ ...before, [row.field]: { ...before[row.field], ...next } }));
-          return (
-            <AmountField
-              key={row.field}
-              label={row.name}
-              value={form.text}
-              onChange={(value) => set({ text: value })}
-              onBlur={() => undefined}
-              error={limitProblem(form, row)}
-              unit={row.size ? { value: form.unit, options: LIMIT_UNITS, onChange: (unit) => set({ unit }) } : undefined}
-            />
-          );
+          const field = { label: row.name, value: form.text, onChange: (value: string) => set({ text: value }), error: limitProblem(form, row) };
+          return row.size ? <SizeField key={row.field} {...field} unit={form.unit} onUnit={(unit) => set({ unit })} /> : <CountField key={row.field} {...field} />;
         })}
       </div>
       {refused ? (

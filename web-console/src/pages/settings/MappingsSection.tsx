@@ -11,6 +11,9 @@ import { PlainField } from '../../ui/FormFields';
 import { Section } from '../../ui/Page';
 import { SubjectChip } from '../../ui/SubjectChip';
 import { noteDone } from '../../ui/done-notes';
+import { readPercent } from '../../lib/typed/count';
+import { problemOf, required, valueOf } from '../../lib/typed/reading';
+import { PercentField } from '../../ui/TypedFields';
 
 /** Subjects that are published under another one, by weight; with a tester. */
 export function MappingsSection({ account, blocked }: { account: Account; blocked: string | null }) {
@@ -145,20 +148,23 @@ interface DialogProps {
   onSave: (mapping: SubjectMapping) => Promise<void>;
 }
 
+const readWeight = (text: string) => required(readPercent(text), 'A share is needed.');
+
 function MappingDialog({ start, taken, call, onClose, onSave }: DialogProps) {
   const [subject, setSubject] = useState(start?.subject ?? '');
   const [ways, setWays] = useState(start?.destinations.map((entry) => ({ subject: entry.subject, weight: String(entry.weight ?? 100), cluster: entry.cluster ?? '' })) ?? [{ subject: '', weight: '100', cluster: '' }]);
-  const mapping: SubjectMapping = { subject, destinations: ways.map((way) => ({ subject: way.subject, weight: Number(way.weight), ...(way.cluster ? { cluster: way.cluster } : {}) })) };
-  const wrong = mappingProblem(mapping) ?? (taken.includes(subject) ? `${subject} is mapped already.` : null);
+  const mapping: SubjectMapping = { subject, destinations: ways.map((way) => ({ subject: way.subject, weight: valueOf(readWeight(way.weight)) ?? 0, ...(way.cluster ? { cluster: way.cluster } : {}) })) };
+  const unread = ways.map((way) => problemOf(readWeight(way.weight))).find(Boolean);
+  const wrong = unread ?? mappingProblem(mapping) ?? (taken.includes(subject) ? `${subject} is mapped already.` : null);
   const set = (i: number, change: Partial<(typeof ways)[number]>) => setWays((before) => before.map((way, at) => (at === i ? { ...way, ...change } : way)));
   return (
     <FormDialog opened onClose={onClose} title={start ? 'Edit mapping' : 'Add mapping'} lead="$1 stands for the first wildcard of the subject." act="Save mapping" blocked={wrong} call={call} onSubmit={() => onSave(mapping)}>
-      <PlainField label="Published on" mono value={subject} onChange={setSubject} placeholder="orders.*" autoFocus />
+      <PlainField label="Published on" mono subject value={subject} onChange={setSubject} placeholder="orders.*" autoFocus />
       {ways.map((way, i) => (
         <div key={i} className="source-box" role="group" aria-label={`Destination ${i + 1}`}>
-          <PlainField label="Arrives on" mono value={way.subject} onChange={(value) => set(i, { subject: value })} placeholder="orders.v2.$1" />
+          <PlainField label="Arrives on" mono subject value={way.subject} onChange={(value) => set(i, { subject: value })} placeholder="orders.v2.$1" />
           <div className="pair">
-            <PlainField label="Percent" value={way.weight} onChange={(value) => set(i, { weight: value })} />
+            <PercentField label="Percent" placeholder="" error={problemOf(readWeight(way.weight))} value={way.weight} onChange={(value) => set(i, { weight: value })} />
             <PlainField label="Only in cluster" mono optional value={way.cluster} onChange={(value) => set(i, { cluster: value })} />
           </div>
           {ways.length > 1 ? (
@@ -176,7 +182,7 @@ function MappingDialog({ start, taken, call, onClose, onSave }: DialogProps) {
           Add destination
         </Button>
       </div>
-      {wrong && subject ? <p className="error-line">{wrong}</p> : null}
+      {wrong && subject && !unread ? <p className="error-line">{wrong}</p> : null}
     </FormDialog>
   );
 }

@@ -22,6 +22,7 @@ import { DefaultPermissions } from './DefaultPermissions';
 import { DeletedSection, OperationsSection } from './DeletedSection';
 import { LimitsSection } from './LimitsSection';
 import { MappingsSection } from './MappingsSection';
+import { ReplicasSection } from './ReplicasSection';
 import { WholeAccount } from './WholeAccount';
 
 export function SettingsPage() {
@@ -50,6 +51,7 @@ export function SettingsPage() {
             }
           />
           <General account={account} blocked={no} />
+          <ReplicasSection project={project} />
           <LimitsSection account={account} blocked={no} />
           <DefaultPermissions account={account} blocked={no} />
           <MappingsSection account={account} blocked={no} />

@@ -76,6 +76,6 @@ it('accepts an invitation whose token is in no address afterwards', async () => 
 it('takes no limit that means the opposite to the broker', () => {
   const zero = { text: '0', unit: 'B' as const };
   expect(limitProblem(zero, { field: 'js.streams', size: false })).toContain('0 means no limit');
-  expect(limitProblem(zero, { field: 'leaf_nodes', size: false })).toBeNull();
+  expect(limitProblem(zero, { field: 'exports', size: false })).toBeNull();
   expect(limitProblem({ text: '', unit: 'B' }, { field: 'js.streams', size: false })).toBeNull();
 });

@@ -9,6 +9,7 @@ import { Choice } from '../../ui/Field';
 import { FormDialog } from '../../ui/FormDialog';
 import { CheckField, Locked, More, PlainField } from '../../ui/FormFields';
 import { noteDone } from '../../ui/done-notes';
+import { CountField, PercentField } from '../../ui/TypedFields';
 
 interface Props {
   account: string;
@@ -74,7 +75,7 @@ export function ExportDialog({ account, start, taken, onClose }: Props) {
           ]}
         />
       )}
-      <PlainField label="Subject" mono value={form.subject} onChange={set('subject')} error={reasons.subject ?? shown('subject')} placeholder={form.type === 'stream' ? 'orders.eu.>' : 'quotes.get'} help="* is one token, > is the rest." />
+      <PlainField label="Subject" mono subject value={form.subject} onChange={set('subject')} error={reasons.subject ?? shown('subject')} placeholder={form.type === 'stream' ? 'orders.eu.>' : 'quotes.get'} help="* is one token, > is the rest." />
       <PlainField label="Description" optional value={form.description} onChange={set('description')} help="Importers see it." />
       <CheckField checked={form.tokenRequired} onChange={set('tokenRequired')} text="Importers need a share" help="Without it, every account that knows this account’s public key and the subject can import." />
       {form.type === 'service' ? (
@@ -91,12 +92,12 @@ export function ExportDialog({ account, start, taken, onClose }: Props) {
         />
       ) : null}
       <More title="Account in the subject, latency, visibility" open={form.position !== '' || form.sampling !== '' || form.advertise || form.trace}>
-        <PlainField label="Place of the importer’s key in the subject" optional value={form.position} onChange={set('position')} error={errors.position} placeholder="none" help="Counted from 1. That token is * here and always the importer’s own public key there." />
+        <CountField label="Place of the importer’s key in the subject" optional value={form.position} onChange={set('position')} error={errors.position} placeholder="none" help="Counted from 1. That token is * here and always the importer’s own public key there." />
         {form.type === 'service' ? (
           <>
             <div className="pair">
-              <PlainField label="Report latency of" optional value={form.sampling} onChange={set('sampling')} error={errors.sampling} placeholder="none" help="Percent of the requests." />
-              <PlainField label="On subject" mono optional value={form.latencySubject} onChange={set('latencySubject')} error={errors.latencySubject} placeholder="latency.quotes" />
+              <PercentField label="Report latency of" optional value={form.sampling} onChange={set('sampling')} error={errors.sampling} placeholder="none" help="Percent of the requests." />
+              <PlainField label="On subject" mono subject optional value={form.latencySubject} onChange={set('latencySubject')} error={errors.latencySubject} placeholder="latency.quotes" />
             </div>
             <CheckField checked={form.trace} onChange={set('trace')} text="Traces of importers go on into this account" />
           </>

@@ -4,11 +4,11 @@ import { api, dryBody } from '../../api/client';
 import { useRefresh, useTree } from '../../api/queries';
 import { useShares } from '../../api/resources';
 import type { Export, Share } from '../../api/types';
-import { type FormUnit, formToMs, toDuration } from '../../lib/duration';
+import type { FormUnit } from '../../lib/duration';
 import { count, exactTime, fromNow } from '../../lib/format';
 import { impactRows } from '../../lib/impact-words';
 import { usePrefs } from '../../lib/prefs';
-import { lifeProblem } from '../../lib/scopes';
+import { lifeDuration, lifeProblem } from '../../lib/scopes';
 import { accountName } from '../../lib/sharing-model';
 import { useCall } from '../../lib/use-call';
 import { useNow } from '../../lib/use-now';
@@ -26,7 +26,7 @@ import { CopyTerraform } from '../../ui/Terraform';
 import { Exact } from '../../ui/Tip';
 import { noteDone } from '../../ui/done-notes';
 import { useTableKeys } from '../../ui/use-table-keys';
-import { LifeField } from '../service-accounts/TokenDialog';
+import { DurationField } from '../../ui/TypedFields';
 
 const SHARE_STATE: Record<Share['state'], [State, string]> = {
   offered: ['work', 'waits for the other account'],
@@ -232,7 +232,7 @@ function OfferDialog({ entry, shares, onClose }: { entry: Export; shares: readon
       blocked={blocked}
       call={call}
       onSubmit={async () => {
-        const expiry = ends ? { expires_in: toDuration(formToMs(Number(life), unit)) } : {};
+        const expiry = ends ? { expires_in: lifeDuration(life, unit) } : {};
         const body = to === 'own' ? { target_account_id: target, auto_accept: accept, ...expiry } : { target_public_key: key.trim(), ...expiry };
         const done = await call.run(async (idempotency) => {
           await api.POST('/v1/exports/{export}/shares', { params: { path: { export: entry.id }, header: { 'Idempotency-Key': idempotency } }, body });
@@ -267,7 +267,7 @@ function OfferDialog({ entry, shares, onClose }: { entry: Export; shares: readon
         <PlainField label="Public key of the account" mono value={key} onChange={setKey} error={keyWrong} placeholder="A…" help="Its people find it under Connect." />
       )}
       <CheckField checked={ends} onChange={setEnds} text="It ends by itself" />
-      {ends ? <LifeField life={life} unit={unit} error={lifeWrong} onLife={setLife} onUnit={setUnit} help="Imports stop then." /> : null}
+      {ends ? <DurationField label="Ends after" placeholder="" value={life} unit={unit} error={lifeWrong} onChange={setLife} onUnit={setUnit} help="Imports stop then." /> : null}
     </FormDialog>
   );
 }

@@ -8,6 +8,7 @@ import { briefConfig, fromStream } from '../../lib/stream-model';
 import { GuardedLink } from '../../frame/GuardedLink';
 import { CodeTabs } from '../../ui/Code';
 import { Section } from '../../ui/Page';
+import { useHere } from '../../frame/here';
 
 const GROUPS: [string, (keyof Stream)[]][] = [
   ['Identity', ['name', 'description', 'subjects', 'mirror', 'sources', 'subject_transform', 'metadata']],
@@ -25,6 +26,7 @@ const GROUPS: [string, (keyof Stream)[]][] = [
 
 /** The configuration as the broker has it, and the code that makes the same stream. */
 export function ConfigTab({ account, stream }: { account: string; stream: Stream }) {
+  const { project } = useHere();
   const { zone } = usePrefs();
   return (
     <div className="form-grid" style={{ marginTop: 18 }}>
@@ -60,7 +62,7 @@ export function ConfigTab({ account, stream }: { account: string; stream: Stream
             Edit
           </GuardedLink>
         </div>
-        <CodeTabs tabs={streamCreateTabs(account, briefConfig(fromStream(stream)), true)} label="The same stream as code" />
+        <CodeTabs tabs={streamCreateTabs(account, briefConfig(fromStream(stream)), project.min_replicas, true)} label="The same stream as code" />
       </aside>
     </div>
   );

@@ -19,6 +19,7 @@ import { SubjectList } from '../../ui/SubjectChip';
 import { Exact } from '../../ui/Tip';
 import { Empty, Loading } from '../../ui/states';
 import { useTableKeys } from '../../ui/use-table-keys';
+import { natsCommand } from '../../lib/shell';
 
 const nameOf = (consumer: Consumer) => consumer.name;
 
@@ -49,7 +50,7 @@ export function ConsumersTab({ account, stream }: { account: string; stream: Str
     return (
       <Empty title="No consumer yet">
         <p className="ink2">A consumer remembers how far a group of clients has read. The stream keeps filling without one.</p>
-        <Command>{`nats consumer add ${stream.name} worker --pull --ack=explicit --defaults`}</Command>
+        <Command>{natsCommand('consumer add', [stream.name, 'worker'], ['--pull --ack=explicit --defaults'])}</Command>
         {create}
       </Empty>
     );

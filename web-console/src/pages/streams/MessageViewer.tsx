@@ -1,19 +1,21 @@
 import { IconChevronDown, IconChevronUp, IconDownload, IconTrash } from '@tabler/icons-react';
-import { useState } from 'react';
+import { useMemo, useState } from 'react';
 import { api } from '../../api/client';
-import { useRefresh } from '../../api/queries';
+import { messageQuery, useRefresh } from '../../api/queries';
 import type { Message } from '../../api/types';
 import { bytes, count, exactTime } from '../../lib/format';
 import { bestView, hexDump, payloadBytes, payloadJson, payloadText, type PayloadView } from '../../lib/payload';
 import { usePrefs } from '../../lib/prefs';
 import { useDenied } from '../../frame/permissions';
 import { Button } from '../../ui/Button';
-import { Code } from '../../ui/Code';
 import { CopyButton } from '../../ui/Copy';
 import { DangerDialog } from '../../ui/DangerDialog';
 import { Views } from '../../ui/Field';
 import { SubjectChip } from '../../ui/SubjectChip';
 import { noteDone } from '../../ui/done-notes';
+import { asApiError } from '../../api/error';
+import { useQuery } from '../../api/use-query';
+import { PayloadCode } from '../../ui/PayloadCode';
 
 function saveAs(name: string, data: Uint8Array): void {
   const url = URL.createObjectURL(new Blob([data as BlobPart], { type: 'application/octet-stream' }));
@@ -30,19 +32,23 @@ interface Props {
   message: Message;
   onNewer: (() => void) | null;
   onOlder: (() => void) | null;
+  onDeleted: () => void;
   denyDelete: boolean;
 }
 
 /** One message: where it stands, its headers, its payload in the form that shows most of it. */
-export function MessageViewer({ account, stream, message, onNewer, onOlder, denyDelete }: Props) {
+export function MessageViewer({ account, stream, message, onNewer, onOlder, onDeleted, denyDelete }: Props) {
   const { zone } = usePrefs();
   const refresh = useRefresh();
   const no = useDenied('streams:write');
   const [asked, setAsked] = useState<PayloadView | null>(null);
   const [deleting, setDeleting] = useState(false);
-  const json = payloadJson(message.payload);
-  const view = asked && (asked !== 'JSON' || json !== null) ? asked : bestView(message.payload);
-  const text = view === 'JSON' ? (json ?? '') : view === 'Text' ? payloadText(message.payload) : hexDump(payloadBytes(message.payload));
+  const whole = useQuery({ ...messageQuery(account, stream, message.seq), enabled: message.payload.truncated });
+  const payload = (message.payload.truncated && whole.data?.payload) || message.payload;
+  const json = useMemo(() => payloadJson(payload), [payload]);
+  const view = asked && (asked !== 'JSON' || json !== null) ? asked : bestView(payload, json);
+  const text = useMemo(() => (view === 'JSON' ? (json ?? '') : view === 'Text' ? payloadText(payload) : hexDump(payloadBytes(payload))), [view, json, payload]);
+  const partial = !payload.truncated ? null : whole.error ? `The whole payload could not be read: ${asApiError(whole.error).message}` : 'The whole payload is being read.';
   const headers = Object.entries(message.headers);
 
   return (
@@ -56,10 +62,10 @@ export function MessageViewer({ account, stream, message, onNewer, onOlder, deny
           <IconChevronDown size={15} stroke={1.6} aria-hidden="true" />
         </Button>
         <span className="line to-end wrap">
-          <CopyButton text={text} what="payload">
-            Copy
+          <CopyButton text={payload.data} what="payload" blocked={partial}>
+            {payload.encoding === 'utf8' ? 'Copy' : 'Copy as base64'}
           </CopyButton>
-          <Button size="compact" square aria-label="Download payload" onClick={() => saveAs(`${stream}-${message.seq}`, payloadBytes(message.payload))}>
+          <Button size="compact" square aria-label="Download payload" blocked={partial} onClick={() => saveAs(`${stream}-${message.seq}`, payloadBytes(payload))}>
             <IconDownload size={15} stroke={1.6} aria-hidden="true" />
           </Button>
           <Button
@@ -109,9 +115,18 @@ export function MessageViewer({ account, stream, message, onNewer, onOlder, deny
             onChange={setAsked}
             options={[...(json === null ? [] : [{ value: 'JSON' as const, label: 'JSON' }]), { value: 'Text', label: 'Text' }, { value: 'Hex', label: 'Hex' }]}
           />
-          {message.payload.truncated ? <span className="tiny ink3">cut after {bytes(payloadBytes(message.payload).length)}; the whole is {bytes(message.size)}</span> : null}
+          {partial ? (
+            <span className="tiny ink3">
+              Cut after {bytes(payloadBytes(payload).length)}. {partial}
+            </span>
+          ) : null}
+          {partial && whole.error ? (
+            <Button size="compact" onClick={() => void whole.refetch()}>
+              Try again
+            </Button>
+          ) : null}
         </div>
-        <Code text={text === '' ? '(empty)' : text} language={view === 'JSON' ? 'json' : 'text'} label={`Payload as ${view}`} />
+        <PayloadCode key={message.seq} text={text} json={view === 'JSON'} label={`Payload as ${view}`} />
       </div>
       <DangerDialog
         opened={deleting}
@@ -124,6 +139,7 @@ export function MessageViewer({ account, stream, message, onNewer, onOlder, deny
           await api.DELETE('/v1/accounts/{account}/streams/{stream}/messages/{seq}', {
             params: { path: { account, stream, seq: message.seq } },
           });
+          onDeleted();
           await refresh('messages', 'stream', 'streams');
           noteDone(`Message ${message.seq} deleted.`);
         }}

@@ -1,13 +1,14 @@
+import { useQueryClient } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
-import { useCallback, useMemo, useRef, useState } from 'react';
+import { useMemo, useRef, useState } from 'react';
 import { asApiError } from '../../api/error';
-import { MESSAGES_A_PAGE, type MessageWindow, useMessages } from '../../api/queries';
+import { MESSAGES_A_PAGE, messageQuery, type MessageWindow, useMessages } from '../../api/queries';
 import type { Message, Stream } from '../../api/types';
 import type { StreamSearch } from '../../router';
 import { big, bytes, clock, count, dateTime } from '../../lib/format';
-import { payloadText, preview } from '../../lib/payload';
+import { preview } from '../../lib/payload';
 import { usePrefs } from '../../lib/prefs';
-import { subjectProblem } from '../../lib/subject';
+import { subjectHint, subjectProblem } from '../../lib/subject';
 import { Button } from '../../ui/Button';
 import { Command } from '../../ui/Copy';
 import { ErrorPanel } from '../../ui/ErrorPanel';
@@ -17,6 +18,12 @@ import { SubjectChip } from '../../ui/SubjectChip';
 import { Empty, Loading, NoMatch } from '../../ui/states';
 import { useTableKeys } from '../../ui/use-table-keys';
 import { MessageViewer } from './MessageViewer';
+import { useQuery } from '../../api/use-query';
+import { natsCommand } from '../../lib/shell';
+import { exampleSubject } from '../../lib/snippets';
+import { readSequence } from '../../lib/typed/count';
+import { problemOf, valueOf } from '../../lib/typed/reading';
+import { TrimmedInput } from '../../ui/TrimmedInput';
 
 const seqOf = (message: Message) => message.seq;
 
@@ -33,7 +40,9 @@ export function MessagesTab({ account, stream, search }: Props) {
   const from = search.from ?? 'latest';
   const [seqText, setSeqText] = useState(search.seq ?? '');
   const [subjectText, setSubjectText] = useState(search.subject ?? '');
-  const [chosen, setChosen] = useState<string | null>(null);
+  // The chosen message stays in the viewer after it has left the list, or the stream.
+  const [held, setHeld] = useState<Message | null>(null);
+  const client = useQueryClient();
   const filter = useRef<HTMLInputElement>(null);
   const range: MessageWindow = useMemo(
     () => ({ from: from === 'sequence' && !search.seq ? 'first' : from, sequence: search.seq ?? '', subject: search.subject ?? '' }),
@@ -42,35 +51,57 @@ export function MessagesTab({ account, stream, search }: Props) {
   const query = useMessages(account, stream.name, range, from === 'latest');
   const messages = useMemo(() => query.data?.pages.flatMap((page) => page.data) ?? [], [query.data]);
   const viewer = useRef<HTMLDivElement>(null);
-  const select = useCallback((message: Message) => setChosen(message.seq), []);
-  // On a narrow window the viewer stands below the list.
-  const show = (message: Message) => {
-    select(message);
-    if (window.matchMedia('(max-width: 860px)').matches) viewer.current?.scrollIntoView({ block: 'start' });
-  };
-  const active = useTableKeys({ rows: messages, id: seqOf, onOpen: select, onMove: select, copy: (message) => payloadText(message.payload), filter });
-  const at = Math.max(0, messages.findIndex((message) => message.seq === chosen));
-  const shown = messages[at];
+  const chosen = search.message;
+  const listed = messages.find((message) => message.seq === chosen);
+  if (listed && held?.seq !== listed.seq) setHeld(listed);
+  const known = listed ?? (held?.seq === chosen ? held : null);
+  const linked = useQuery({ ...messageQuery(account, stream.name, chosen ?? ''), enabled: chosen !== undefined && !known && !query.isPending });
+  const shown = chosen === undefined ? messages[0] : (known ?? linked.data);
 
   const go = (change: Partial<StreamSearch>) => {
-    const next = { ...search, ...change };
-    setChosen(null);
+    const next = { ...search, message: undefined, ...change };
     void navigate({
       to: '/accounts/$account/streams/$stream',
       params: { account, stream: stream.name },
       search: Object.fromEntries(Object.entries(next).filter(([, value]) => value !== undefined && value !== '')),
       replace: true,
+      resetScroll: false,
     });
   };
+  const select = (message: Message) => {
+    setHeld(message);
+    go({ message: message.seq });
+  };
+  // On a narrow window the viewer stands below the list.
+  const show = (message: Message) => {
+    select(message);
+    if (window.matchMedia('(max-width: 860px)').matches) viewer.current?.scrollIntoView({ block: 'start' });
+  };
+  // Whoever works in the viewer is reading that message, so a newer one must not replace it.
+  const keepShown = () => (chosen === undefined && shown ? select(shown) : undefined);
+  const neighbour = (side: 'newer' | 'older') => {
+    const ascending = [...messages].sort((a, b) => (big(a.seq) < big(b.seq) ? -1 : 1));
+    const found = side === 'newer' ? ascending.find((message) => big(message.seq) > big(shown?.seq)) : ascending.reverse().find((message) => big(message.seq) < big(shown?.seq));
+    return found ? () => select(found) : null;
+  };
+  const copy = async (message: Message) => (message.payload.truncated ? await client.fetchQuery(messageQuery(account, stream.name, message.seq)) : message).payload.data;
+  const active = useTableKeys({ rows: messages, id: seqOf, onOpen: select, onMove: select, copy, filter });
+
+  const seqReading = readSequence(seqText);
+  const goToSequence = () => {
+    const seq = valueOf(seqReading);
+    if (seq && seq !== search.seq) go({ seq });
+  };
+  const seqWrong = from === 'sequence' ? problemOf(seqReading) : undefined;
   const subjectWrong = subjectText ? subjectProblem(subjectText) : null;
+  const subjectSlip = subjectWrong ? null : subjectHint(subjectText);
   const empty = stream.state.messages === '0';
 
   if (empty && !query.isFetching && messages.length === 0) {
-    const example = (stream.subjects[0] ?? 'orders.>').replace('>', 'new').replace(/\*/g, 'one');
     return (
       <Empty title="No message yet">
         <p className="ink2">What is published on {stream.subjects.join(', ') || 'its subjects'} shows up here.</p>
-        <Command>{`nats pub ${example} '{"id":1}'`}</Command>
+        <Command>{natsCommand('pub', [exampleSubject(stream.subjects[0] ?? 'orders.>'), '{"id":1}'])}</Command>
       </Empty>
     );
   }
@@ -92,12 +123,12 @@ export function MessagesTab({ account, stream, search }: Props) {
           <form
             onSubmit={(event) => {
               event.preventDefault();
-              if (/^\d{1,20}$/.test(seqText)) go({ seq: seqText });
+              goToSequence();
             }}
           >
-            <label className="input mono" style={{ width: 150 }}>
+            <label className={seqWrong ? 'input mono wrong' : 'input mono'} style={{ width: 150 }}>
               <span className="vh">From sequence</span>
-              <input inputMode="numeric" value={seqText} placeholder={search.seq ?? 'sequence'} onChange={(event) => setSeqText(event.target.value.replace(/\D/g, ''))} onBlur={() => (seqText ? go({ seq: seqText }) : undefined)} />
+              <input inputMode="numeric" value={seqText} placeholder={search.seq ?? 'sequence'} onChange={(event) => setSeqText(event.target.value)} aria-invalid={seqWrong ? true : undefined} onBlur={goToSequence} />
             </label>
           </form>
         ) : null}
@@ -111,22 +142,34 @@ export function MessagesTab({ account, stream, search }: Props) {
         >
           <label className={subjectWrong ? 'input mono wrong' : 'input mono'}>
             <span className="vh">Only these subjects</span>
-            <input
+            <TrimmedInput
               ref={filter}
               value={subjectText}
               placeholder={stream.subjects[0] ?? 'subject'}
-              autoComplete="off"
-              spellCheck={false}
               aria-invalid={subjectWrong ? true : undefined}
-              title={subjectWrong ?? undefined}
-              onChange={(event) => setSubjectText(event.target.value)}
+              onChange={setSubjectText}
               onBlur={() => (subjectWrong || subjectText === (search.subject ?? '') ? undefined : go({ subject: subjectText }))}
             />
           </label>
         </form>
       </div>
+      {(seqWrong ?? subjectWrong) ? (
+        <p className="error-line" role="alert" style={{ marginBottom: 8 }}>
+          {seqWrong ?? subjectWrong}
+        </p>
+      ) : subjectSlip ? (
+        <p className="finding small ink2" role="status">
+          <StateMark state="watch" size={14} hidden="Hint" />
+          {subjectSlip.text}
+        </p>
+      ) : null}
       <div className="line wrap small ink3" style={{ marginBottom: 8 }}>
         {from === 'latest' && refreshSeconds > 0 ? <StateMark state="work">Follows the newest, read every {refreshSeconds} s</StateMark> : null}
+        {from === 'latest' && chosen !== undefined ? (
+          <button type="button" className="text-button" onClick={() => go({})}>
+            Let the viewer follow too
+          </button>
+        ) : null}
         <span className="to-end tiny">Reads by sequence: no consumer is made, nothing is acknowledged</span>
       </div>
       {query.isPending ? <Loading what={`messages of ${stream.name}`} columns={['Sequence', 'Time', 'Subject', 'Size']} /> : null}
@@ -194,18 +237,23 @@ export function MessagesTab({ account, stream, search }: Props) {
                 </tbody>
               </table>
             </div>
-            {shown ? (
-              <div className="viewer" ref={viewer}>
-              <MessageViewer
-                account={account}
-                stream={stream.name}
-                message={shown}
-                denyDelete={stream.deny_delete ?? false}
-                onNewer={at > 0 ? () => setChosen(messages[at - 1]?.seq ?? null) : null}
-                onOlder={at < messages.length - 1 ? () => setChosen(messages[at + 1]?.seq ?? null) : null}
-              />
-              </div>
-            ) : null}
+            <div className="viewer" ref={viewer} onPointerDown={keepShown} onFocus={keepShown} onScrollCapture={keepShown}>
+              {shown ? (
+                <MessageViewer
+                  account={account}
+                  stream={stream.name}
+                  message={shown}
+                  denyDelete={stream.deny_delete ?? false}
+                  onNewer={neighbour('newer')}
+                  onOlder={neighbour('older')}
+                  onDeleted={() => go({})}
+                />
+              ) : (
+                <p className="viewer-body ink2" role="status">
+                  {!linked.error ? `Reading message ${count(chosen ?? 0)}` : asApiError(linked.error).status === 404 ? `Message ${count(chosen ?? 0)} is not kept.` : asApiError(linked.error).message}
+                </p>
+              )}
+            </div>
           </div>
           <div className="table-foot">
             <span>

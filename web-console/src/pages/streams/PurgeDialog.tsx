@@ -9,8 +9,8 @@ import { subjectProblem } from '../../lib/subject';
 import { useDebounced } from '../../lib/use-debounced';
 import { DangerDialog } from '../../ui/DangerDialog';
 import { ErrorLine } from '../../ui/ErrorPanel';
-import { Field } from '../../ui/Field';
 import { noteDone } from '../../ui/done-notes';
+import { PlainField } from '../../ui/FormFields';
 
 interface Props {
   account: string;
@@ -66,13 +66,7 @@ export function PurgeDialog({ account, stream, opened, onClose }: Props) {
         noteDone(data && 'purged' in data ? `Stream ${stream.name} purged: ${count(data.purged)} messages removed.` : `Stream ${stream.name} purged.`);
       }}
     >
-      <Field label="Only messages of" optional error={problem} help="A subject or filter. Empty purges the whole stream.">
-        {(id, described) => (
-          <span className={problem ? 'input mono wrong' : 'input mono'}>
-            <input id={id} aria-describedby={described} value={subject} placeholder={stream.subjects[0] ?? '>'} autoComplete="off" spellCheck={false} onChange={(event) => setSubject(event.target.value)} />
-          </span>
-        )}
-      </Field>
+      <PlainField label="Only messages of" mono subject optional value={subject} onChange={setSubject} error={problem} placeholder={stream.subjects[0] ?? '>'} help="A subject or filter. Empty purges the whole stream." />
       {dryRun.error ? <ErrorLine error={asApiError(dryRun.error)} /> : null}
     </DangerDialog>
   );

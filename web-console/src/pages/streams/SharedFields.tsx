@@ -1,9 +1,11 @@
 import type { UseFormReturnType } from '@mantine/form';
-import { inputProps } from '../../lib/form-input';
+import { useState } from 'react';
 import { Choice, Field } from '../../ui/Field';
 import { LinesField, Locked, More } from '../../ui/FormFields';
 import { SubjectInput } from './SubjectInput';
-import type { Replicas } from '../../lib/replicas';
+import { useHere } from '../../frame/here';
+import { replicaChoices, type Replicas, replicaWords } from '../../lib/replicas';
+import { TrimmedInput } from '../../ui/TrimmedInput';
 
 interface NameProps<Values extends { name: string } & Record<string, unknown>> {
   form: UseFormReturnType<Values>;
@@ -13,18 +15,20 @@ interface NameProps<Values extends { name: string } & Record<string, unknown>> {
   free: string;
   /** On edit, why the name stays. */
   fixed: string | null;
+  /** Which characters it may hold. */
+  rule?: string;
 }
 
 /** The name of a stream, a bucket or a consumer. */
-export function NameField<Values extends { name: string } & Record<string, unknown>>({ form, taken, free, fixed }: NameProps<Values>) {
+export function NameField<Values extends { name: string } & Record<string, unknown>>({ form, taken, free, fixed, rule = 'No spaces and none of . * > / \\' }: NameProps<Values>) {
   const name = form.values.name;
   const error = form.errors.name;
   if (fixed) return <Locked label="Name" value={name} why={fixed} />;
   return (
-    <Field label="Name" error={taken ?? error} good={name && !error ? free : null} help="Letters, digits, _ and -. Cannot be changed later.">
+    <Field label="Name" error={taken ?? error} good={name && !error ? free : null} help={`Cannot be changed later. ${rule}`}>
       {(id, described) => (
         <span className={taken || error ? 'input mono wrong' : 'input mono'}>
-          <input id={id} autoComplete="off" spellCheck={false} aria-describedby={described} {...inputProps(form, 'name')} />
+          <TrimmedInput id={id} aria-describedby={described} aria-invalid={taken || error ? true : undefined} value={name} onChange={(typed) => form.setFieldValue('name', typed as never)} onBlur={() => void form.validateField('name')} />
         </span>
       )}
     </Field>
@@ -67,19 +71,19 @@ export function MediumField({ value, onChange, fixed }: { value: Medium; onChang
   );
 }
 
-export function ReplicasField({ value, onChange, help }: { value: Replicas; onChange: (value: Replicas) => void; help: string }) {
+/** Offers only the numbers that the project allows and the service can place. */
+export function ReplicasField({ value, onChange, of }: { value: Replicas; onChange: (value: Replicas) => void; of: 'stream' | 'bucket' }) {
+  const { project } = useHere();
+  const [first] = useState(value);
+  const below = value === '1' && project.min_replicas > 1 ? ` An exception to the project’s minimum of ${project.min_replicas}.` : '';
   return (
     <Choice
       label="Replicas"
       short
       value={value}
       onChange={onChange}
-      options={[
-        { value: '1', label: '1' },
-        { value: '3', label: '3, one a zone' },
-        { value: '5', label: '5' },
-      ]}
-      help={help}
+      options={replicaChoices(project, first).map((choice) => ({ value: choice, label: choice === '3' ? '3, one a zone' : choice }))}
+      help={replicaWords(value, of) + below}
     />
   );
 }
@@ -88,7 +92,7 @@ export function ReplicasField({ value, onChange, help }: { value: Replicas; onCh
 export function NodeTagsField({ tags, onChange }: { tags: string[]; onChange: (tags: string[]) => void }) {
   return (
     <Field label="Only nodes tagged" optional help="Enter or comma adds one, like az:a.">
-      {(id, described) => <SubjectInput id={id} describedBy={described} subjects={tags} wrong={false} placeholder="az:a" onChange={onChange} />}
+      {(id, described) => <SubjectInput id={id} describedBy={described} subjects={tags} wrong={false} plain placeholder="az:a" onChange={onChange} />}
     </Field>
   );
 }

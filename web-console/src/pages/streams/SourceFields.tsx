@@ -2,6 +2,7 @@ import { IconPlus } from '@tabler/icons-react';
 import { EMPTY_SOURCE, type SourceForm } from '../../lib/stream-form';
 import { Button } from '../../ui/Button';
 import { LinesField, More, PlainField } from '../../ui/FormFields';
+import { SequenceField, TimeField } from '../../ui/TypedFields';
 
 interface Props {
   source: SourceForm;
@@ -17,9 +18,9 @@ export function SourceBox({ source, onChange, onRemove, kind }: Props) {
     <div className="source-box" role="group" aria-label={`${kind} ${source.name || 'without a name'}`}>
       <div className="pair">
         <PlainField label={`${kind} of stream`} mono value={source.name} onChange={set('name')} placeholder="ORDERS" />
-        <PlainField label="Only subjects of" mono optional value={source.filter} onChange={set('filter')} placeholder="orders.eu.>" />
-        <PlainField label="From sequence" mono optional value={source.startSeq} onChange={set('startSeq')} placeholder="first kept" />
-        <PlainField label="From time" mono optional value={source.startTime} onChange={set('startTime')} placeholder="2026-11-30T09:00:00Z" />
+        <PlainField label="Only subjects of" mono subject optional value={source.filter} onChange={set('filter')} placeholder="orders.eu.>" />
+        <SequenceField label="From sequence" optional value={source.startSeq} onChange={set('startSeq')} placeholder="first kept" />
+        <TimeField label="From time" optional value={source.startTime} onChange={set('startTime')} />
       </div>
       <More title="Rename subjects, another account" open={source.transforms !== '' || source.externalApi !== ''}>
         <LinesField label="Rename subjects" value={source.transforms} onChange={set('transforms')} placeholder="orders.eu.> eu.orders.>" help="From and to, parted by a space; one a line." />

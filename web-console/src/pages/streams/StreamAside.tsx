@@ -1,23 +1,25 @@
-import type { Account, Affected } from '../../api/types';
-import { type ApiError } from '../../api/error';
+import type { Account, UpdateImpact } from '../../api/types';
+import type { DryRunState } from '../../api/use-dry-run';
 import { jetStream } from '../../lib/account-words';
-import { bytes, count, share } from '../../lib/format';
+import { bytes, share } from '../../lib/format';
 import { type StreamForm, streamSentence, toConfig } from '../../lib/stream-model';
 import { CodeTabs, type CodeTab } from '../../ui/Code';
 import { LevelTube } from '../../ui/LevelTube';
-import { Section } from '../../ui/Page';
-import { StateMark } from '../../ui/StateMark';
+import { streamReadings } from '../../lib/stream-form';
+import { allRead } from '../../lib/typed/reading';
+import { DryRunImpact } from './DryRunImpact';
 
 interface Props {
   form: StreamForm;
   account: Account | undefined;
-  dryRun: { state: 'none' | 'incomplete' | 'asking' | 'fits' | 'refused'; affected?: Affected; error?: ApiError };
+  dryRun: DryRunState<{ impact?: UpdateImpact }>;
   tabs: readonly CodeTab[];
 }
 
 /** What pressing the button will do, said in words, figures and code. */
 export function StreamAside({ form, account, dryRun, tabs }: Props) {
   const size = toConfig(form).max_bytes ?? -1;
+  const read = allRead(streamReadings(form));
   const limit = account ? jetStream(account)[form.storage === 'file' ? 'storage_bytes' : 'memory_bytes'] : -1;
   const used = account?.usage ? (form.storage === 'file' ? account.usage.storage_bytes : account.usage.memory_bytes) : null;
   return (
@@ -26,31 +28,13 @@ export function StreamAside({ form, account, dryRun, tabs }: Props) {
       <p style={{ fontSize: 'var(--t-lg)', lineHeight: '24px', margin: '4px 0 14px' }} aria-live="polite">
         {streamSentence(form)}
       </p>
-      <Section
-        title="Impact"
-        aside={
-          dryRun.state === 'incomplete'
-            ? 'asked once every field is right'
-            : dryRun.state === 'asking'
-              ? 'dry run under way'
-              : dryRun.state === 'fits'
-                ? 'dry run: the broker would take it'
-                : null
-        }
-      >
-        {dryRun.error ? (
-          <p style={{ marginBottom: 10 }}>
-            <StateMark state="fault" size={14} hidden="Refused">
-              <span style={{ whiteSpace: 'normal' }}>{dryRun.error.message}</span>
-            </StateMark>
-          </p>
-        ) : null}
+      <DryRunImpact dryRun={dryRun} things="messages">
         <table>
           <caption className="vh">Impact</caption>
           <tbody>
             <tr>
               <td className="ink2">Largest it can grow</td>
-              <td className="num">{size < 0 ? 'no limit of its own' : bytes(size)}</td>
+              <td className="num">{!read ? '–' : size < 0 ? 'no limit of its own' : bytes(size)}</td>
             </tr>
             {used !== null ? (
               <tr>
@@ -69,18 +53,10 @@ export function StreamAside({ form, account, dryRun, tabs }: Props) {
                 </td>
               </tr>
             ) : null}
-            {dryRun.affected && dryRun.affected.messages !== '0' ? (
-              <tr>
-                <td className="ink2">Messages removed at once</td>
-                <td className="num bold">
-                  {count(dryRun.affected.messages)}, {bytes(dryRun.affected.bytes)}
-                </td>
-              </tr>
-            ) : null}
           </tbody>
         </table>
-      </Section>
-      <CodeTabs tabs={tabs} label="The same as code" />
+      </DryRunImpact>
+      <CodeTabs tabs={read ? tabs : []} label="The same as code" />
     </aside>
   );
 }

@@ -1,17 +1,15 @@
 import { useForm } from '@mantine/form';
-import { useQuery } from '../../api/use-query';
+import { useDryRun } from '../../api/use-dry-run';
 import { useNavigate, useParams, useSearch } from '@tanstack/react-router';
 import { useMemo, useState } from 'react';
-import { api, newIdempotencyKey } from '../../api/client';
+import { api, dryBody, newIdempotencyKey } from '../../api/client';
 import { ApiError, asApiError } from '../../api/error';
 import { useAccount, useRefresh, useStream, useStreams } from '../../api/queries';
-import type { StreamCreate, StreamDryRun } from '../../api/types';
 import { streamCreateTabs } from '../../lib/code-tabs';
 import { EMPTY_SOURCE } from '../../lib/stream-form';
 import { briefConfig, EMPTY_STREAM, fromStream, type StreamForm, streamErrors, toConfig } from '../../lib/stream-model';
 import { useHere } from '../../frame/here';
 import { replicasOf } from '../../lib/replicas';
-import { useDebounced } from '../../lib/use-debounced';
 import { Button, ButtonLink } from '../../ui/Button';
 import { ErrorLine, ErrorPanel } from '../../ui/ErrorPanel';
 import { PageHead } from '../../ui/Page';
@@ -20,6 +18,7 @@ import { Loading } from '../../ui/states';
 import { noteDone } from '../../ui/done-notes';
 import { StreamAside } from './StreamAside';
 import { overlapOf, StreamFields, type StreamFormApi } from './StreamFields';
+import { BROKER_HAS } from '../../lib/broker-features';
 
 const FIELD_OF: Record<string, keyof StreamForm> = {
   name: 'name',
@@ -54,29 +53,6 @@ export function formReasons(error: ApiError): Partial<Record<keyof StreamForm, s
   return reasons;
 }
 
-/** Asks the broker, half a second after the last change, whether it would take the stream. */
-function useDryRun(account: string, config: StreamCreate, complete: boolean) {
-  const shown = JSON.stringify(config);
-  const asked = useDebounced(shown, 500);
-  const query = useQuery({
-    queryKey: ['dry-run', account, asked],
-    enabled: complete && asked === shown,
-    retry: false,
-    staleTime: 30_000,
-    queryFn: async () => {
-      const { data } = await api.POST('/v1/accounts/{account}/streams', {
-        params: { path: { account }, query: { dry_run: true } },
-        body: JSON.parse(asked) as StreamCreate,
-      });
-      return data as StreamDryRun;
-    },
-  });
-  if (!complete) return { state: 'incomplete' as const };
-  if (asked !== shown || query.isFetching) return { state: 'asking' as const };
-  if (query.error) return { state: 'refused' as const, error: asApiError(query.error) };
-  return query.data ? { state: 'fits' as const, affected: query.data.affected } : { state: 'asking' as const };
-}
-
 /** Starts from an existing stream where the address names one. */
 export function StreamCreatePage() {
   const { account } = useParams({ from: '/accounts/$account/streams/~new' });
@@ -88,8 +64,9 @@ export function StreamCreatePage() {
 function CopyOf({ account, from }: { account: string; from: string }) {
   const query = useStream(account, from);
   if (query.data) {
-    // Two streams cannot share a subject: the copy takes what the first one has, then its subjects when that is gone.
-    const start = { ...fromStream(query.data), name: `${from}_2`, subjects: [], sources: [{ ...EMPTY_SOURCE, name: from }], sealed: false };
+    // Two streams cannot share a subject, so the copy starts without any.
+    const sources = BROKER_HAS.mirrors ? [{ ...EMPTY_SOURCE, name: from }] : [];
+    const start = { ...fromStream(query.data), name: `${from}_2`, subjects: [], sources, sealed: false };
     return <Creator account={account} start={start} from={from} />;
   }
   if (query.error) return <ErrorPanel page what={`Stream ${from} could not be read`} error={asApiError(query.error)} onRetry={() => void query.refetch()} />;
@@ -118,7 +95,9 @@ function Creator({ account, start, from }: { account: string; start: StreamForm;
   const overlap = overlapOf(form.values.subjects, others);
   const taken = others.some((other) => other.name === form.values.name);
   const complete = Object.keys(problems).length === 0 && !overlap && !taken;
-  const dryRun = useDryRun(account, config, complete);
+  const dryRun = useDryRun(['stream', account, config], complete ? 'yes' : 'incomplete', async () =>
+    dryBody(await api.POST('/v1/accounts/{account}/streams', { params: { path: { account }, query: { dry_run: true } }, body: config })),
+  );
   const shownWrong = Object.keys(form.errors).length + (overlap && !form.errors.subjects ? 1 : 0) + (taken && !form.errors.name ? 1 : 0);
 
   const submit = form.onSubmit(async () => {
@@ -149,7 +128,11 @@ function Creator({ account, start, from }: { account: string; start: StreamForm;
   return (
     <>
       <PageHead tab="Create stream" title="Create stream" facts={
-          from ? (
+          from && !BROKER_HAS.mirrors ? (
+            <span>
+              Starts with the settings of <span className="mono">{from}</span>. Its messages are not copied, and it needs subjects of its own.
+            </span>
+          ) : from ? (
             <span>
               Takes over what <span className="mono">{from}</span> holds. Once both are level, delete the old one and give the subjects to the new.
             </span>
@@ -176,7 +159,7 @@ function Creator({ account, start, from }: { account: string; start: StreamForm;
           </div>
           {failure ? <ErrorLine error={failure} /> : null}
         </form>
-        <StreamAside form={form.values} account={accountQuery.data} dryRun={dryRun} tabs={streamCreateTabs(account, briefConfig(form.values))} />
+        <StreamAside form={form.values} account={accountQuery.data} dryRun={dryRun} tabs={streamCreateTabs(account, briefConfig(form.values), project.min_replicas)} />
       </div>
     </>
   );

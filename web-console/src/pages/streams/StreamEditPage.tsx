@@ -1,17 +1,16 @@
 import { useForm } from '@mantine/form';
 import { Link, useNavigate, useParams } from '@tanstack/react-router';
 import { useState } from 'react';
-import { api, body } from '../../api/client';
+import { api, body, dryBody } from '../../api/client';
 import { ApiError, asApiError } from '../../api/error';
 import { useAccount, useRefresh, useStream, useStreams } from '../../api/queries';
 import type { Stream } from '../../api/types';
 import { streamEditTabs } from '../../lib/code-tabs';
 import { diffText } from '../../lib/changes';
 import { mergeRows } from '../../lib/merge';
-import { type Change, changes, fromStream, ONE_WAY, oneWay, type StreamForm, streamErrors, toConfig, toPatch } from '../../lib/stream-model';
+import { type Change, changes, fromStream, oneWay, type StreamForm, streamErrors, toConfig, toPatch } from '../../lib/stream-model';
 import { Button, ButtonLink } from '../../ui/Button';
 import { Conflict } from '../../ui/Conflict';
-import { DangerDialog } from '../../ui/DangerDialog';
 import { ErrorLine, ErrorPanel } from '../../ui/ErrorPanel';
 import { PageHead } from '../../ui/Page';
 import { Loading } from '../../ui/states';
@@ -19,6 +18,9 @@ import { noteDone } from '../../ui/done-notes';
 import { StreamAside } from './StreamAside';
 import { formReasons } from './StreamCreatePage';
 import { overlapOf, StreamFields, type StreamFormApi } from './StreamFields';
+import { useDryRun } from '../../api/use-dry-run';
+import { removalOf } from '../../lib/removal';
+import { ConfirmEdit, type PendingEdit } from './ConfirmEdit';
 
 export function StreamEditPage() {
   const { account, stream: name } = useParams({ from: '/accounts/$account/streams/$stream/edit' });
@@ -47,7 +49,7 @@ function Editor({ start, account, onRestart }: EditorProps) {
   const [busy, setBusy] = useState(false);
   const [failure, setFailure] = useState<ApiError | null>(null);
   const [theirs, setTheirs] = useState<Stream | null>(null);
-  const [asking, setAsking] = useState(false);
+  const [asking, setAsking] = useState<PendingEdit | null>(null);
   const before = fromStream(start);
   const form = useForm<StreamForm & Record<string, unknown>>({
     initialValues: { ...fromStream(start) },
@@ -57,19 +59,29 @@ function Editor({ start, account, onRestart }: EditorProps) {
 
   const others = (streams.data?.data ?? []).filter((other) => other.name !== name);
   const list = changes(fromStream(start), form.values);
-  const forGood = oneWay(list);
   const overlap = overlapOf(form.values.subjects, others);
 
-  const save = async (patch: Change[], etag: string, rethrow = false) => {
+  const send = (patch: Change[], etag: string, dry: boolean) =>
+    api.PATCH('/v1/accounts/{account}/streams/{stream}', {
+      params: { path: { account, stream: name }, header: { 'If-Match': etag }, query: dry ? { dry_run: true } : {} },
+      body: toPatch(patch),
+      headers: { 'Content-Type': 'application/merge-patch+json' },
+    });
+  const incomplete = overlap !== null || Object.keys(streamErrors(form.values)).length > 0;
+  const dryRun = useDryRun(['stream', account, name, start.etag, list], incomplete ? 'incomplete' : list.length ? 'yes' : 'none', async () => dryBody(await send(list, start.etag, true)));
+
+  /** Unless it is confirmed, an edit is tried first: the answer beside the form may be old, or not there yet. */
+  const save = async (patch: Change[], etag: string, confirmed = false) => {
     setBusy(true);
     setFailure(null);
     try {
-      await api.PATCH('/v1/accounts/{account}/streams/{stream}', {
-        params: { path: { account, stream: name }, header: { 'If-Match': etag } },
-        body: toPatch(patch),
-        headers: { 'Content-Type': 'application/merge-patch+json' },
-      });
-      await refresh('stream', 'streams', 'account');
+      if (!confirmed) {
+        const removal = removalOf(dryBody(await send(patch, etag, true)));
+        const forGood = oneWay(patch);
+        if (removal || forGood.length) return setAsking({ changes: patch, etag, removal, forGood });
+      }
+      await send(patch, etag, false);
+      await refresh('stream', 'streams', 'account', 'messages');
       noteDone(`Stream ${name} changed: ${patch.map((change) => change.field).join(', ')}.`);
       await navigate({ to: '/accounts/$account/streams/$stream', params: { account, stream: name }, search: { tab: 'config' } });
     } catch (error) {
@@ -78,7 +90,7 @@ function Editor({ start, account, onRestart }: EditorProps) {
         setTheirs(body(await api.GET('/v1/accounts/{account}/streams/{stream}', { params: { path: { account, stream: name } } })));
       } else {
         form.setErrors(formReasons(failed));
-        if (rethrow) throw failed;
+        if (confirmed) throw failed;
         setFailure(failed);
       }
     } finally {
@@ -88,8 +100,7 @@ function Editor({ start, account, onRestart }: EditorProps) {
 
   const submit = form.onSubmit(() => {
     if (overlap || list.length === 0) return;
-    if (forGood.length) setAsking(true);
-    else void save(list, start.etag);
+    void save(list, start.etag);
   });
   const wrong = Object.keys(form.errors).length + (overlap && !form.errors.subjects ? 1 : 0);
   const blocked = busy
@@ -113,7 +124,7 @@ function Editor({ start, account, onRestart }: EditorProps) {
           <>
             <span>Fields with a lock are fixed.</span>
             <Link to="/accounts/$account/streams/~new" params={{ account }} search={{ from: name }}>
-              Copy to a new stream and switch
+              Copy its settings to a new stream
             </Link>
           </>
         }
@@ -153,7 +164,7 @@ function Editor({ start, account, onRestart }: EditorProps) {
           <StreamAside
             form={form.values}
             account={accountQuery.data}
-            dryRun={{ state: 'none' }}
+            dryRun={dryRun}
             tabs={[
               { name: 'Diff', language: 'diff', text: diffText(list) },
               ...streamEditTabs(account, name, start.etag, toPatch(list), { account_id: account, ...toConfig(form.values) }),
@@ -161,15 +172,7 @@ function Editor({ start, account, onRestart }: EditorProps) {
           />
         </div>
       )}
-      <DangerDialog
-        opened={asking}
-        onClose={() => setAsking(false)}
-        act="Save for good"
-        name={name}
-        impact={forGood.map((change) => ({ what: ONE_WAY[change.field] ?? change.field, figure: '', more: change.field }))}
-        consequence="There is no way back, not by the broker either."
-        onConfirm={() => save(list, start.etag, true)}
-      />
+      {asking ? <ConfirmEdit name={name} things="messages" edit={asking} onClose={() => setAsking(null)} onConfirm={() => save(asking.changes, asking.etag, true)} /> : null}
     </>
   );
 }

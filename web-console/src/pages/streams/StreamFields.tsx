@@ -1,19 +1,18 @@
 import type { UseFormReturnType } from '@mantine/form';
 import { Link } from '@tanstack/react-router';
 import type { Stream } from '../../api/types';
-import { FORM_UNITS } from '../../lib/duration';
-import { textProps } from '../../lib/form-input';
-import { SIZE_UNITS } from '../../lib/size';
+import { textProps, unitProps } from '../../lib/form-input';
 import { EMPTY_SOURCE, type StreamForm } from '../../lib/stream-form';
 import { subjectsOverlap } from '../../lib/subject';
 import { Button } from '../../ui/Button';
 import { Choice, Field } from '../../ui/Field';
 import { CheckField, Locked, More, TextField } from '../../ui/FormFields';
-import { AmountField } from './AmountField';
 import { MetadataField, NameField } from './SharedFields';
 import { SourceBox, SourceList } from './SourceFields';
 import { GuardRails, StorageAndBehaviour } from './StreamFieldsMore';
 import { SubjectInput } from './SubjectInput';
+import { CountField, DurationField, SizeField } from '../../ui/TypedFields';
+import { BROKER_HAS } from '../../lib/broker-features';
 
 export type StreamFormApi = UseFormReturnType<StreamForm & Record<string, unknown>>;
 
@@ -65,6 +64,8 @@ function Identity({ form, others, editing }: Pick<Props, 'form' | 'others' | 'ed
 function Input({ form, others, account, editing }: Props) {
   const values = form.values;
   const overlap = overlapOf(values.subjects, others);
+  const fed = values.mirror !== null || values.sources.length > 0;
+  const mirrors = BROKER_HAS.mirrors || fed;
   return (
     <div className="form-group">
       <h2>Input</h2>
@@ -93,10 +94,10 @@ function Input({ form, others, account, editing }: Props) {
             <SubjectInput id={id} describedBy={described} subjects={values.subjects} wrong={Boolean(overlap ?? form.errors.subjects)} onChange={(subjects) => form.setFieldValue('subjects', subjects)} />
           )}
         </Field>
-        <More title="Mirror, sources, subject transform" open={values.mirror !== null || values.sources.length > 0 || values.transformDest !== ''}>
+        <More title={mirrors ? 'Mirror, sources, subject transform' : 'Subject transform'} open={fed || values.transformDest !== ''}>
           {editing?.mirror ? (
             <Locked label="Mirror of" value={editing.mirror.name} why="Fixed: a stream that follows another one keeps following it." />
-          ) : editing ? null : values.mirror ? (
+          ) : editing || !mirrors ? null : values.mirror ? (
             <SourceBox kind="Mirror" source={values.mirror} onChange={(mirror) => form.setFieldValue('mirror', mirror)} onRemove={() => form.setFieldValue('mirror', null)} />
           ) : (
             <div>
@@ -106,10 +107,10 @@ function Input({ form, others, account, editing }: Props) {
             </div>
           )}
           {form.errors.mirror ? <p className="error-line">{form.errors.mirror}</p> : null}
-          {values.mirror ? null : <SourceList sources={values.sources} onChange={(sources) => form.setFieldValue('sources', sources)} />}
+          {values.mirror || !mirrors ? null : <SourceList sources={values.sources} onChange={(sources) => form.setFieldValue('sources', sources)} />}
           {form.errors.sources ? <p className="error-line">{form.errors.sources}</p> : null}
           <div className="pair">
-            <TextField form={form} path="transformSrc" label="Transform subjects of" mono optional placeholder="orders.>" help="Empty takes every subject." />
+            <TextField form={form} path="transformSrc" label="Transform subjects of" mono subject optional placeholder="orders.>" help="Empty takes every subject." />
             <TextField form={form} path="transformDest" label="To" mono optional placeholder="archive.orders.>" />
           </div>
         </More>
@@ -139,17 +140,17 @@ function Retention({ form, editing }: Pick<Props, 'form' | 'editing'>) {
           />
         )}
         <div className="pair">
-          <AmountField label="Oldest" {...textProps(form, 'maxAge')} unit={{ value: values.maxAgeUnit, options: FORM_UNITS, onChange: (unit) => form.setFieldValue('maxAgeUnit', unit) }} />
-          <AmountField label="Size" {...textProps(form, 'maxBytes')} unit={{ value: values.maxBytesUnit, options: SIZE_UNITS, onChange: (unit) => form.setFieldValue('maxBytesUnit', unit) }} />
-          <AmountField label="Messages" {...textProps(form, 'maxMsgs')} />
-          <AmountField label="Largest message" placeholder="account’s limit" {...textProps(form, 'maxMsgSize')} unit={{ value: values.maxMsgSizeUnit, options: SIZE_UNITS, onChange: (unit) => form.setFieldValue('maxMsgSizeUnit', unit) }} />
-          <AmountField label="Messages a subject" {...textProps(form, 'maxMsgsPerSubject')} />
-          <AmountField
+          <DurationField label="Oldest" {...textProps(form, 'maxAge')} {...unitProps(form, 'maxAgeUnit')} />
+          <SizeField label="Size" {...textProps(form, 'maxBytes')} {...unitProps(form, 'maxBytesUnit')} />
+          <CountField label="Messages" {...textProps(form, 'maxMsgs')} />
+          <SizeField label="Largest message" placeholder="account’s limit" {...textProps(form, 'maxMsgSize')} {...unitProps(form, 'maxMsgSizeUnit')} />
+          <CountField label="Messages a subject" {...textProps(form, 'maxMsgsPerSubject')} />
+          <DurationField
             label="Duplicate window"
             placeholder="2"
             help="The same Nats-Msg-Id within this time is stored once."
             {...textProps(form, 'dupWindow')}
-            unit={{ value: values.dupWindowUnit, options: FORM_UNITS, onChange: (unit) => form.setFieldValue('dupWindowUnit', unit) }}
+            {...unitProps(form, 'dupWindowUnit')}
           />
         </div>
         <Choice
@@ -179,17 +180,17 @@ function Retention({ form, editing }: Pick<Props, 'form' | 'editing'>) {
             fixed={editing?.allowMsgTtl ? 'Allowed, which cannot be taken back.' : undefined}
           />
           <div className="pair">
-            <AmountField
+            <DurationField
               label="Leave a marker for"
               placeholder="no marker"
               help="When the last message of a subject ends by its age."
               {...textProps(form, 'markerTtl')}
-              unit={{ value: values.markerTtlUnit, options: FORM_UNITS, onChange: (unit) => form.setFieldValue('markerTtlUnit', unit) }}
+              {...unitProps(form, 'markerTtlUnit')}
             />
             {editing ? (
               <Locked label="Consumers at most" value={values.maxConsumers || 'no limit'} why="Fixed when the stream is made." />
             ) : (
-              <AmountField label="Consumers at most" {...textProps(form, 'maxConsumers')} />
+              <CountField label="Consumers at most" {...textProps(form, 'maxConsumers')} />
             )}
           </div>
         </More>

@@ -16,6 +16,7 @@ import { briefConfig, fromStream } from '../../lib/stream-model';
 import { quorum } from '../../lib/quorum';
 import { keepsWords, streamFinding } from '../../lib/stream-words';
 import { useDenied } from '../../frame/permissions';
+import { useHere } from '../../frame/here';
 import { GuardedLink } from '../../frame/GuardedLink';
 import { ButtonLink } from '../../ui/Button';
 import { TabList } from '../../ui/Code';
@@ -175,19 +176,6 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
       <div style={{ paddingBottom: 22 }}>
         <StreamGauge account={account} stream={stream} readAt={readAt} />
       </div>
-      {replicas.state === 'solo' || replicas.state === 'unknown' ? null : (
-        <Section
-          title="Replicas"
-          aside={stream.cluster?.raft_group ? <>group <span className="mono">{stream.cluster.raft_group}</span></> : null}
-          end={
-            <Link to="/accounts/$account/cluster" params={{ account }}>
-              Cluster
-            </Link>
-          }
-        >
-          <ZoneVessels quorum={replicas} zoneOf={(node) => cluster.data?.nodes.find((entry) => entry.name === node)?.zone ?? null} />
-        </Section>
-      )}
       <TabList
         id={id}
         label={`Parts of ${name}`}
@@ -204,13 +192,26 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
           })
         }
       />
-      <div role="tabpanel" id={`${id}-panel`} aria-labelledby={`${id}-${tab}`}>
+      <div role="tabpanel" style={{ paddingBottom: 22 }} id={`${id}-panel`} aria-labelledby={`${id}-${tab}`}>
         {tab === 'Messages' ? <MessagesTab key={`${search.subject}/${search.seq}`} account={account} stream={stream} search={search} /> : null}
         {tab === 'Consumers' ? <ConsumersTab account={account} stream={stream} /> : null}
         {tab === 'Subjects' ? <SubjectsTab account={account} stream={stream} /> : null}
         {tab === 'Config' ? <ConfigTab account={account} stream={stream} /> : null}
         {tab === 'History' ? <HistoryTab account={account} stream={stream} /> : null}
       </div>
+      {replicas.state === 'solo' || replicas.state === 'unknown' ? null : (
+        <Section
+          title="Replicas"
+          aside={stream.cluster?.raft_group ? <>group <span className="mono">{stream.cluster.raft_group}</span></> : null}
+          end={
+            <Link to="/accounts/$account/cluster" params={{ account }}>
+              Cluster
+            </Link>
+          }
+        >
+          <ZoneVessels quorum={replicas} zoneOf={(node) => cluster.data?.nodes.find((entry) => entry.name === node)?.zone ?? null} />
+        </Section>
+      )}
       <PurgeDialog account={account} stream={stream} opened={dialog === 'purge'} onClose={() => setDialog(null)} />
       <DangerDialog
         opened={dialog === 'delete'}
@@ -249,9 +250,10 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
 }
 
 function CopyAs({ stream }: { stream: Stream }) {
+  const { project } = useHere();
   const config = briefConfig(fromStream(stream));
   return (
-    <CopyButton className="copy-as" text={() => streamAddCommand(config)} what="stream as a nats command">
+    <CopyButton className="copy-as" text={() => streamAddCommand(config, project.min_replicas)} what="stream as a nats command">
       Copy as command
     </CopyButton>
   );

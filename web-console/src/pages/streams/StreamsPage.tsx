@@ -8,7 +8,7 @@ import type { StreamSort, StreamsSearch } from '../../router';
 import { big, bytes, count, exactBytes, exactTime, fromNow, plural, rate, shortCount } from '../../lib/format';
 import { leaderless } from '../../lib/quorum';
 import { usePrefs } from '../../lib/prefs';
-import { retentionWords, streamFinding } from '../../lib/stream-words';
+import { keepsBucket, retentionWords, streamFinding } from '../../lib/stream-words';
 import { closest } from '../../lib/subject';
 import { useNow } from '../../lib/use-now';
 import { useRates } from '../../lib/use-rates';
@@ -32,7 +32,10 @@ const nameOf = (stream: Stream) => stream.name;
 const VIEW: Record<NonNullable<StreamsSearch['view']>, (stream: Stream) => boolean> = {
   workqueue: (stream) => stream.retention === 'workqueue',
   idle: (stream) => !leaderless(stream.cluster) && stream.state.consumer_count === 0,
+  buckets: keepsBucket,
 };
+
+const VIEW_WORDS = { workqueue: 'work queues', idle: 'no consumer', buckets: 'of buckets' };
 
 const SORT: Record<StreamSort, (a: Stream, b: Stream) => number> = {
   name: (a, b) => a.name.localeCompare(b.name),
@@ -42,7 +45,7 @@ const SORT: Record<StreamSort, (a: Stream, b: Stream) => number> = {
 };
 
 function arrange(streams: readonly Stream[], search: StreamsSearch): Stream[] {
-  const wanted = (search.q ?? '').toLowerCase();
+  const wanted = (search.q ?? '').trim().toLowerCase();
   const found = streams.filter(
     (stream) =>
       (!wanted || stream.name.toLowerCase().includes(wanted) || stream.subjects.some((subject) => subject.toLowerCase().includes(wanted))) &&
@@ -78,9 +81,11 @@ export function StreamsPage() {
   const now = useNow(5_000);
   const query = useStreams(account);
   const filter = useRef<HTMLInputElement>(null);
-  const all = useMemo(() => query.data?.data ?? [], [query.data]);
-  const rows = useMemo(() => arrange(all, search), [all, search]);
-  const counters = useMemo(() => new Map(all.filter((stream) => !leaderless(stream.cluster)).map((stream) => [stream.name, big(stream.state.last_seq)])), [all]);
+  const listed = useMemo(() => query.data?.data ?? [], [query.data]);
+  const all = useMemo(() => listed.filter((stream) => !keepsBucket(stream)), [listed]);
+  const ofBuckets = listed.length - all.length;
+  const rows = useMemo(() => arrange(search.view === 'buckets' ? listed : all, search), [listed, all, search]);
+  const counters = useMemo(() => new Map(listed.filter((stream) => !leaderless(stream.cluster)).map((stream) => [stream.name, big(stream.state.last_seq)])), [listed]);
   const rates = useRates(`streams/${account}`, counters, query.dataUpdatedAt);
   const sort = search.sort ?? 'name';
 
@@ -132,7 +137,7 @@ export function StreamsPage() {
           onRetry={() => void query.refetch()}
         />
       ) : null}
-      {query.data && all.length === 0 ? (
+      {query.data && all.length === 0 && search.view !== 'buckets' ? (
         <Empty title="No stream yet">
           <p className="ink2">
             A stream keeps what is published on its subjects until you say otherwise. Messages on subjects without a stream go to whoever listens now, and are gone.
@@ -144,7 +149,7 @@ export function StreamsPage() {
           </GuardedLink>
         </Empty>
       ) : null}
-      {all.length > 0 ? (
+      {all.length > 0 || (query.data && search.view === 'buckets') ? (
         <>
           <div className="toolbar">
             <label className="input quiet fill" style={{ width: 250 }}>
@@ -161,6 +166,7 @@ export function StreamsPage() {
                 { value: 'all', label: `All ${all.length}` },
                 { value: 'workqueue', label: `Work queues ${all.filter(VIEW.workqueue).length}` },
                 { value: 'idle', label: `No consumer ${all.filter(VIEW.idle).length}` },
+                ...(ofBuckets ? [{ value: 'buckets' as const, label: `Of buckets ${ofBuckets}` }] : []),
               ]}
             />
           </div>
@@ -169,7 +175,7 @@ export function StreamsPage() {
               title={search.q && search.view ? 'No stream matches both filters' : 'No stream matches'}
               filters={[
                 ...(search.q ? [{ name: 'name or subject', value: search.q, onRemove: () => setSearch({ q: undefined }) }] : []),
-                ...(search.view ? [{ name: 'view', value: search.view === 'idle' ? 'no consumer' : 'work queues', onRemove: () => setSearch({ view: undefined }) }] : []),
+                ...(search.view ? [{ name: 'view', value: VIEW_WORDS[search.view], onRemove: () => setSearch({ view: undefined }) }] : []),
               ]}
               onClear={() => setSearch({ q: undefined, view: undefined })}
             >
@@ -276,7 +282,7 @@ export function StreamsPage() {
           )}
           <div className="table-foot">
             <span>
-              {rows.length} of {all.length}
+              {rows.length} of {search.view === 'buckets' ? ofBuckets : all.length}
               {query.data?.page.next ? ' read; the account has more than the 500 shown' : ''}
             </span>
             <KeysHint copies="name" />

@@ -1,5 +1,6 @@
 import { useState } from 'react';
 import { SubjectChip } from '../../ui/SubjectChip';
+import { SubjectHint } from '../../ui/SubjectHint';
 
 interface Props {
   id: string;
@@ -7,11 +8,13 @@ interface Props {
   subjects: readonly string[];
   wrong: boolean;
   placeholder?: string;
+  /** The entries are tags, addresses or the like, and get no hints about subjects. */
+  plain?: boolean;
   onChange: (subjects: string[]) => void;
 }
 
 /** Subjects as chips; Enter, comma or leaving the field adds what was typed. */
-export function SubjectInput({ id, describedBy, subjects, wrong, placeholder = 'add a subject', onChange }: Props) {
+export function SubjectInput({ id, describedBy, subjects, wrong, placeholder = 'add a subject', plain, onChange }: Props) {
   const [typed, setTyped] = useState('');
   const add = (text: string) => {
     const added = text
@@ -20,7 +23,8 @@ export function SubjectInput({ id, describedBy, subjects, wrong, placeholder = '
     if (added.length) onChange([...subjects, ...new Set(added)]);
     setTyped('');
   };
-  return (
+  const replace = (subject: string, meant: string[]) => onChange([...new Set(subjects.flatMap((other) => (other === subject ? meant : other)))]);
+  const input = (
     <div className={wrong ? 'input subject-input wrong' : 'input subject-input'}>
       {subjects.map((subject) => (
         <SubjectChip key={subject} subject={subject} large onRemove={() => onChange(subjects.filter((other) => other !== subject))} />
@@ -45,5 +49,11 @@ export function SubjectInput({ id, describedBy, subjects, wrong, placeholder = '
         onBlur={() => (typed.trim() ? add(typed) : undefined)}
       />
     </div>
+  );
+  return (
+    <>
+      {input}
+      {plain ? null : subjects.map((subject) => <SubjectHint key={subject} subject={subject} many onReplace={(meant) => replace(subject, meant)} />)}
+    </>
   );
 }
