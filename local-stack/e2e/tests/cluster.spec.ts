@@ -56,7 +56,7 @@ test('the margin of a stream goes down with each node that is lost and comes bac
   await owner.nats('stream', 'rm', 'ALONE', '--force');
 });
 
-test('a client that names no number of replicas gets three in a production project', async ({ owner }) => {
+test('a client that names no number of replicas gets the minimum of the project, or three in production', async ({ owner }) => {
   const { project_id: project } = await owner.call<{ project_id: string }>('GET', `/accounts/${owner.account}`);
   const client = await owner.connect();
   const replicasOfNew = async () => {
@@ -64,12 +64,17 @@ test('a client that names no number of replicas gets three in a production proje
     await client.request('$JS.API.STREAM.DELETE.PLAIN', '', { timeout: 30_000 });
     return made.json<{ config?: { num_replicas: number } }>().config?.num_replicas;
   };
+  expect(await replicasOfNew()).toBe(3);
   try {
+    const page = await owner.goto('/settings');
+    await page.getByRole('button', { name: 'Change minimum' }).click();
+    await page.getByRole('dialog').getByRole('radio', { name: '1 replica' }).click();
+    await page.getByRole('dialog').getByRole('button', { name: 'Change minimum' }).click();
+    await expect.poll(replicasOfNew, { timeout: 60_000 }).toBe(1);
     await owner.call('PATCH', `/projects/${project}`, { environment: 'production' });
     await expect.poll(replicasOfNew, { timeout: 60_000 }).toBe(3);
   } finally {
-    await owner.call('PATCH', `/projects/${project}`, { environment: 'development' });
+    await owner.call('PATCH', `/projects/${project}`, { environment: 'development', min_replicas: 3 });
   }
-  await expect.poll(replicasOfNew, { timeout: 60_000 }).toBe(1);
   await client.close();
 });

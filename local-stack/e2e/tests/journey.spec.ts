@@ -113,7 +113,7 @@ test('5. creates a stream in the console, sees it in the CLI', async () => {
   const subjects = page.getByLabel('Subjects');
   await subjects.fill('orders.>');
   await subjects.press('Enter');
-  await page.getByRole('radio', { name: '3, one a zone' }).click();
+  await expect(page.getByRole('radio', { name: '3, one a zone' })).toBeChecked();
   await page.getByRole('button', { name: 'Create stream' }).click();
   await expect(page.getByRole('heading', { name: /ORDERS/ })).toBeVisible();
   const info = await nats(addresses().client, creds, 'stream', 'info', 'ORDERS', '--json');
@@ -125,6 +125,7 @@ test('5. creates a stream in the console, sees it in the CLI', async () => {
 test('5. creates a stream in the CLI, sees it in the console', async () => {
   const added = await nats(addresses().client, creds, 'stream', 'add', 'EVENTS', '--subjects', 'events.*', '--defaults');
   expect(added.code, added.output).toBe(0);
+  expect(JSON.parse((await nats(addresses().client, creds, 'stream', 'info', 'EVENTS', '--json')).output)).toMatchObject({ config: { num_replicas: 3 } });
   await page.goto(`${addresses().console}/accounts/${account}/streams`);
   await expect(page.getByRole('link', { name: 'EVENTS' })).toBeVisible();
   await expect(page.getByRole('link', { name: 'ORDERS' })).toBeVisible();

@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises';
 import { confirmByName, expect, test } from '../support/tenants.ts';
 
 test.describe.configure({ mode: 'serial' });
@@ -62,6 +63,27 @@ test('a stream is edited, shown as Terraform, purged by subject and deleted by n
   await expect(page.getByRole('heading', { level: 1, name: 'Streams' })).toBeVisible();
   // Kept aside so that it can be restored, but nothing is stored on its subjects any more.
   expect((await owner.nats('req', 'jobs.four', 'job four')).output).toMatch(/no responders/i);
+});
+
+test('a stream that a client named is opened, gives a long payload whole, and asks before a lower limit', async ({ owner }) => {
+  const name = 'Aufträge:a+b';
+  const long = 'x'.repeat(100_000);
+  await owner.must('stream', 'add', name, '--subjects', 'named.>', '--defaults');
+  for (const payload of ['one', 'two', long]) await owner.store('named.a', payload);
+
+  const page = await owner.goto('/streams');
+  await page.getByRole('link', { name }).click();
+  await expect(page.getByText('of 100,000 characters are shown')).toBeVisible();
+  const download = page.waitForEvent('download');
+  await page.getByRole('button', { name: 'Download payload' }).click();
+  expect((await readFile(await (await download).path(), 'utf8')) === long).toBe(true);
+
+  await page.getByRole('link', { name: 'Edit' }).click();
+  await page.getByLabel('Messages', { exact: true }).fill('1');
+  await page.getByRole('button', { name: 'Save changes' }).click();
+  await expect(page.getByRole('dialog').getByRole('row', { name: /Stored messages removed/ })).toContainText('removed2');
+  await confirmByName(page, 'Save and remove data', name);
+  expect(JSON.parse(await owner.must('stream', 'info', name, '--json'))).toMatchObject({ state: { messages: 1 } });
 });
 
 test('limits of the account reach the broker, and none below what is in use is taken', async ({ owner }) => {

@@ -1,7 +1,7 @@
 import { screen, within } from '@testing-library/react';
 import { expect, it } from 'vitest';
-import { renderApp } from '../../../testing/render-app';
-import { emptyState, IDS, makeStream } from '../../../testing/seed';
+import { renderApp } from '../../testing/render-app';
+import { emptyState, IDS, makeStream } from '../../testing/seed';
 
 const A = `/accounts/${IDS.account}`;
 

@@ -136,6 +136,9 @@ const LEGEND = [
   { replicas: 1, cluster: null, text: 'One replica. Its node down means the stream is down.' },
 ];
 
+/** The streams of buckets come last in a group, of which only the first two are shown at once. */
+const OF_BUCKET = /^(KV|OBJ)_/;
+
 function Groups({ account, groups }: { account: string; groups: readonly ClusterGroup[] }) {
   const [view, setView] = useState<'all' | 'bare'>('all');
   const [open, setOpen] = useState<string | null>(null);
@@ -176,7 +179,8 @@ function Groups({ account, groups }: { account: string; groups: readonly Cluster
               const id = group.name ?? group.streams[0] ?? '';
               const found = quorum(group.size, group.cluster);
               const furthest = found.replicas.reduce((most, replica) => (BigInt(replica.lag) > most ? BigInt(replica.lag) : most), 0n);
-              const shown = open === id ? group.streams : group.streams.slice(0, 2);
+              const names = [...group.streams].sort((a, b) => Number(OF_BUCKET.test(a)) - Number(OF_BUCKET.test(b)));
+              const shown = open === id ? names : names.slice(0, 2);
               return (
                 <tr key={id}>
                   <td>

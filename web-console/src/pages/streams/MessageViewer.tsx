@@ -139,8 +139,8 @@ export function MessageViewer({ account, stream, message, onNewer, onOlder, onDe
           await api.DELETE('/v1/accounts/{account}/streams/{stream}/messages/{seq}', {
             params: { path: { account, stream, seq: message.seq } },
           });
-          onDeleted();
           await refresh('messages', 'stream', 'streams');
+          onDeleted();
           noteDone(`Message ${message.seq} deleted.`);
         }}
       />
