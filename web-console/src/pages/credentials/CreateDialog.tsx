@@ -225,6 +225,7 @@ export function CreateDialog({ opened, onClose, account, groups, forUser, takenN
           </>
         ) : null}
         <DurationField label="Ends after" placeholder="" value={ttl} onChange={setTtl} unit={unit} onUnit={setUnit} error={wrongTtl} help="Default 90 days, a year at most. A client with an ended credential is disconnected." />
+        <button type="submit" hidden aria-hidden="true" tabIndex={-1} />
       </form>
       {failure ? <ErrorLine error={failure} /> : null}
     </Dialog>
