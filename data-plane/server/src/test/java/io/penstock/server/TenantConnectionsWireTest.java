@@ -6,8 +6,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.broker.Management;
 import io.penstock.claims.AccountClaims;
+import io.penstock.claims.AccountLimits;
 import io.penstock.claims.Claims;
 import io.penstock.claims.CredentialsFile;
+import io.penstock.claims.JetStreamClaimLimits;
 import io.penstock.claims.JwtEncoder;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
@@ -21,18 +23,24 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a tenant learns of connections by asking its own account. */
+/** What a tenant learns of the connections to its account. */
 @Tag("wire")
 class TenantConnectionsWireTest {
     private static final UserLimits BEARER =
             new UserLimits(Permissions.NONE, List.of(), List.of(), "", -1, -1, -1, true, false, List.of());
+
+    private static final AccountLimits WITH_JETSTREAM =
+            AccountLimits.UNLIMITED.withJetStream(new JetStreamClaimLimits(-1, -1, -1, -1, -1, -1, -1, false));
 
     @TempDir
     Path directory;
@@ -66,6 +74,43 @@ class TenantConnectionsWireTest {
                 assertThat(page.toString()).doesNotContain(workerJwt);
             }
             assertThat(report(node)).as("the worker and the CLI itself").contains("2 Connections out of 2");
+        }
+    }
+
+    @Test
+    void neitherSubscribersNorStreamsOfTheTenantGetTheControlPlanesRequests() throws Exception {
+        String workerJwt = user(pair(KeyType.USER), account, account, BEARER);
+        String controlJwt = user(pair(KeyType.USER), account, managementKey, UserLimits.SCOPED);
+        String store = directory.resolve("store").toString();
+        try (TestingNode node =
+                        TestingNode.start(directory, "-c", configuration().toString(), "-js", "-sd", store);
+                TestingNode.Client tenant = connect(node, workerJwt);
+                TestingNode.Client listener = connect(node, workerJwt);
+                TestingNode.Client management = connect(node, controlJwt)) {
+            String tap = "{\"name\":\"TAP\",\"subjects\":[\"$JS.API.STREAM.NAMES\"],\"no_ack\":true}";
+            assertThat(tenant.request("$JS.API.STREAM.CREATE.TAP", tap)).doesNotContain("\"error\"");
+            listener.send("SUB > 1\r\n");
+            listener.ping();
+
+            String inbox = Management.INBOX_PREFIX + "a";
+            management.send("SUB " + inbox + " 1\r\nPUB $JS.API.STREAM.NAMES " + inbox + " 12\r\n{\"offset\":7}\r\n");
+            assertThat(management.await("MSG " + inbox)).isNotNull();
+            tenant.request("$JS.API.STREAM.NAMES", "{\"offset\":8}");
+
+            // Everything up to the audit advisory of the tenant's own request, which follows that of the other.
+            StringBuilder heard = new StringBuilder();
+            while (!heard.toString().contains("offset\\\":8")) {
+                heard.append(Objects.requireNonNull(listener.await("")));
+            }
+            assertThat(heard).doesNotContain(inbox, "offset\":7", "offset\\\":7");
+            String first = Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .until(
+                            () -> tenant.request("$JS.API.STREAM.MSG.GET.TAP", "{\"seq\":1}"),
+                            got -> got.contains("\"data\""));
+            assertThat(new ObjectMapper().readTree(first).at("/message/data").binaryValue())
+                    .asString(StandardCharsets.UTF_8)
+                    .isEqualTo("{\"offset\":8}");
         }
     }
 
@@ -109,6 +154,7 @@ class TenantConnectionsWireTest {
         for (NKeyPair one : List.of(system, account, neighbour)) {
             AccountClaims claims = AccountClaims.builder(one.publicKey(), "a")
                     .signingKeys(List.of(management))
+                    .limits(one.equals(account) ? WITH_JETSTREAM : AccountLimits.UNLIMITED)
                     .build();
             preload.append(one.publicKey() + ": " + sign(claims, operator) + "\n");
         }
