@@ -54,7 +54,7 @@
     <dependency>
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcprov-lts8on</artifactId>
-      <version>2.73.10</version>
+      <version>${bouncycastle.version}</version>
     </dependency>
     <dependency>
       <groupId>io.penstock</groupId>

@@ -19,7 +19,7 @@ run_prettier() {
 
 suite_lint() {
   install_console_packages
-  (cd "$ROOT" && files_to_lint '*.sh' | xargs -r -d '\n' shellcheck) || die "shellcheck found faults"
+  (cd "$ROOT" && files_to_lint '*.sh' | xargs -r -d '\n' shellcheck -x) || die "shellcheck found faults"
   run_prettier --check || die "not formatted: run ./penstock fmt"
   # The console's own files are linted by its `npm test`.
   (cd "$ROOT/local-stack" && files_to_lint 'local-stack/e2e/*.ts' | sed 's|^local-stack/||' |

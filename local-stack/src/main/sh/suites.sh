@@ -14,7 +14,8 @@ Usage: ./penstock test [SUITE ...]      without a name: all, as CI does; A+B+C r
   lint      shellcheck, Prettier and ESLint over shell and TypeScript files
   wire      real clients and tools against a real node; the same rows against nats-server
   provider  gates and tests of the Terraform provider, against a server by the API document
-  services  the control plane against the real identity provider, account-service and node
+  services  the control plane against the real identity provider, account-service and node; the services on the
+            data of the first release
   faults    SIGKILL, power loss, bit flips, full disks
   console   type check, lint, unit and component tests of the web console, and its journeys in a browser
   acceptance the Terraform provider's kinds, kills and secrets against the real stack, with the newest Terraform
@@ -146,6 +147,7 @@ suite_console() { build_console; (cd "$ROOT/web-console" && npm test && npx play
 suite_services() {
   build_all
   mvn_run -Dquick -pl control-plane -Dtest.included.tags=e2e -Dtest.excluded.tags= dependency:copy@keycloak surefire:test
+  mvn_run -Dquick -pl local-stack -Dtest.included.tags=e2e -Dtest.excluded.tags= surefire:test
 }
 
 suite_e2e() {

@@ -45,6 +45,7 @@ install_fault_tools() {
   command -v strace >/dev/null || missing="$missing strace"
   command -v nft >/dev/null || missing="$missing nftables"
   command -v ip >/dev/null || missing="$missing iproute2"
+  command -v openssl >/dev/null || missing="$missing openssl"
   command -v cc >/dev/null || missing="$missing gcc libc6-dev"
   [ -n "$missing" ] || return 0
   [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null || die "the fault tests need:$missing. Install them."
