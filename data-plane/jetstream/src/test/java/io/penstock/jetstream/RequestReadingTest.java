@@ -116,6 +116,19 @@ class RequestReadingTest {
         assertThat(node.api("CONSUMER.INFO.S.c", "").get("paused").asBoolean()).isTrue();
     }
 
+    @Test
+    void lastPerSubjectDoesNotCountMessagesThatAreGone() {
+        node.createStream("S", "\"subjects\":[\"s.*\"]");
+        node.publish("s.a", "");
+        node.publish("s.b", "");
+        node.publish("s.a", "");
+        node.createConsumer("S", "c", "\"deliver_policy\":\"last_per_subject\",\"filter_subject\":\"s.*\"");
+        node.api("STREAM.MSG.DELETE.S", "{\"seq\":2}");
+        assertThat(node.api("CONSUMER.INFO.S.c", "").get("num_pending").asInt()).isEqualTo(1);
+        node.crash();
+        assertThat(node.api("CONSUMER.INFO.S.c", "").get("num_pending").asInt()).isEqualTo(1);
+    }
+
     private TestingNode.Inbox pull(String body) {
         TestingNode.Inbox inbox = node.inbox();
         node.send("$JS.API.CONSUMER.MSG.NEXT.S.c", inbox.subject, body);

@@ -226,7 +226,8 @@ final class DirectGet {
             status(call, "413 Too Many Results", "");
             return;
         }
-        if (sequences.isEmpty()) {
+        // Results that all lie below the requested sequence are an empty last page.
+        if (sequences.isEmpty() && store.lastSequence(filter, upTo) == 0) {
             status(call, "404 No Results", "");
             return;
         }
