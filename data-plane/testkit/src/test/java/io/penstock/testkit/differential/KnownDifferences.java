@@ -1,0 +1,150 @@
+package io.penstock.testkit.differential;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/**
+ * Steers a sequence around the differences of docs/reference/differences.md, and around steps whose outcome depends on
+ * how the goroutines of nats-server are scheduled.
+ */
+final class KnownDifferences {
+    private static final Pattern PASSES_OVER =
+            Pattern.compile("\"filter_subjects?\"|\"max_deliver\":[1-9]|\"deliver_policy\":\"(?!all)|\"reset_seq\"");
+
+    /** Whether a message was removed, or a consumer may have passed over one or given one up. */
+    private boolean gaps;
+
+    private JsonNode config;
+    private JsonNode consumers;
+
+    /** Whether ack floors and stream positions are compared; {@code seen} begins with stream info and consumer list. */
+    boolean comparesPositions(List<String> seen) {
+        gaps |= lostSome(Replies.json(seen.getFirst()))
+                || seen.stream().anyMatch(reply -> PASSES_OVER.matcher(reply).find());
+        return !gaps;
+    }
+
+    /** Whether the servers may differ on this step. */
+    boolean meets(Step step, JsonNode stream, JsonNode consumerInfos) {
+        config = stream.path("config");
+        consumers = consumerInfos;
+        if (!(step instanceof Step.Request(String subject, String headers, String body))) {
+            // nats-server stops delivering at a last message of a subject that is gone by now.
+            return lostSome(stream)
+                    && any(c -> is(c, "deliver_policy", "last_per_subject")
+                            && c.path("num_pending").asInt() > 0);
+        }
+        String lower = body.toLowerCase(Locale.ROOT);
+        if (subject.startsWith("s.")) {
+            return publish(headers);
+        } else if (subject.contains(".CONSUMER.")) {
+            return consumerRequest(subject, headers, lower);
+        } else if (subject.contains(".PURGE.")) {
+            return any(KnownDifferences::miscountsPurges);
+        } else if (subject.contains(".UPDATE.")) {
+            boolean toInterest = lower.contains("\"interest\"") && !retains("interest") && !consumers.isEmpty();
+            return toInterest || any(c -> acksEarlierOnes(c) || isStalled(c));
+        } else if (subject.contains(".DIRECT.")) {
+            return lower.contains("no_hdr") && (lower.contains("multi_last") || lower.contains("batch"));
+        }
+        return subject.contains(".MSG.DELETE.") && any(KnownDifferences::acksEarlierOnes);
+    }
+
+    private boolean publish(String headers) {
+        boolean limited =
+                config.path("max_msgs").asLong() > 0 || config.path("max_bytes").asLong() > 0;
+        boolean perSubject = config.path("max_msgs_per_subject").asLong() > 0;
+        if (headers.contains("Rollup")
+                && config.path("allow_rollup_hdrs").asBoolean()
+                && (limited || any(KnownDifferences::miscountsPurges))) {
+            return true;
+        }
+        // Deliveries would race with the rest of a batch, or with the removals that a limit causes.
+        if ((headers.contains("Batch-Commit") && any(KnownDifferences::hasReceiver))
+                || ((limited || perSubject) && any(KnownDifferences::isStalled))) {
+            return true;
+        }
+        return (perSubject && any(KnownDifferences::acksEarlierOnes))
+                || (headers.contains("TTL") && retains("interest") && !any(c -> !isFiltered(c)));
+    }
+
+    private boolean consumerRequest(String subject, String headers, String body) {
+        Predicate<JsonNode> named = c -> subject.contains(".S." + c.path("name").asText());
+        if (!body.isEmpty() && (headers.contains(": x") || headers.contains("99"))) {
+            // Two faults: the API level and perhaps the body.
+            return true;
+        }
+        if (subject.contains(".RESET.")) {
+            return !any(named.and(c -> !hasReceiver(c)))
+                    || !retains("limits")
+                    || (gaps && !body.matches("\\{\"seq\":[1-9]}"));
+        }
+        // Without acknowledgements no reply tells when an interest stream has removed a message.
+        return subject.contains(".CREATE.")
+                && ((retains("interest") && body.contains("\"none\"")) || any(named.and(c -> changesKind(c, body))));
+    }
+
+    /** Whether a request changes the filters of a consumer, or makes it durable. */
+    private static boolean changesKind(JsonNode consumer, String request) {
+        JsonNode settings = consumer.path("config");
+        for (String field : List.of("filter_subject", "filter_subjects", "durable_name")) {
+            boolean kept = settings.has(field)
+                    ? request.contains('"' + field + "\":" + settings.get(field))
+                    : !request.contains('"' + field + '"');
+            if (!kept) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** After a purge nats-server keeps the count of a filtered consumer, and ignores naks of messages that stay. */
+    private static boolean miscountsPurges(JsonNode consumer) {
+        return isFiltered(consumer) || pending(consumer) > 0;
+    }
+
+    /** When a pending message is removed, nats-server acknowledges it, and under ack policy all those before it too. */
+    private static boolean acksEarlierOnes(JsonNode consumer) {
+        return is(consumer, "ack_policy", "all") && pending(consumer) > 1;
+    }
+
+    /** Whether a consumer would deliver as soon as a pending message is gone. */
+    private static boolean isStalled(JsonNode consumer) {
+        int most = consumer.at("/config/max_ack_pending").asInt();
+        return hasReceiver(consumer) && most > 0 && pending(consumer) >= most;
+    }
+
+    private static boolean hasReceiver(JsonNode consumer) {
+        return consumer.path("num_waiting").asInt() > 0
+                || consumer.path("config").has("deliver_subject");
+    }
+
+    private static boolean isFiltered(JsonNode consumer) {
+        return consumer.path("config").has("filter_subject")
+                || consumer.path("config").has("filter_subjects");
+    }
+
+    private static int pending(JsonNode consumer) {
+        return consumer.path("num_ack_pending").asInt();
+    }
+
+    private static boolean is(JsonNode consumer, String setting, String value) {
+        return consumer.path("config").path(setting).asText().equals(value);
+    }
+
+    private static boolean lostSome(JsonNode stream) {
+        return stream.at("/state/messages").asLong()
+                != stream.at("/state/last_seq").asLong();
+    }
+
+    private boolean retains(String policy) {
+        return config.path("retention").asText().equals(policy);
+    }
+
+    private boolean any(Predicate<JsonNode> condition) {
+        return consumers.valueStream().anyMatch(condition);
+    }
+}
