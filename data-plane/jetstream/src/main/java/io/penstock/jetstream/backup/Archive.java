@@ -19,12 +19,12 @@ import java.util.function.UnaryOperator;
 
 /** An archive that lies somewhere: verified as a whole before anything of it is used. */
 final class Archive {
-    private static final int MOST_CONSUMERS = 100_000;
+    static final int MOST_CONSUMERS = 100_000;
     private static final int MOST_HEADERS = 0xffff;
     private static final int MOST_SUBJECT = 0xffff;
     private static final String FIRST_LINE = "NATS/1.0";
 
-    /** Where the archive lies; read twice. */
+    /** Where the archive lies; read several times. */
     interface Source {
         InputStream open() throws IOException;
     }
@@ -40,14 +40,20 @@ final class Archive {
     }
 
     private final Source source;
+    private final TarSnapshot.Terms tarTerms;
+
+    /** What a first reading of a tar archive found; null for format 2. */
+    private TarSnapshot tar;
+
     private long firstSequence;
     private long lastSequence;
     private long lastTimestamp;
     private long messages;
     private long bytes;
 
-    Archive(Source source) {
+    Archive(Source source, TarSnapshot.Terms tarTerms) {
         this.source = source;
+        this.tarTerms = tarTerms;
     }
 
     long bytes() {
@@ -67,10 +73,10 @@ final class Archive {
     void verify(StreamConfig config, RestoredStream into, UnaryOperator<ConsumerConfig> rules, int limit, Size size)
             throws IOException, InterruptedException {
         try (InputStream in = open()) {
-            ArchiveReader reader = new ArchiveReader(in);
+            ArchiveEntries reader = entries(in);
             int consumers = state(reader.next());
             for (int i = 0; i < consumers; i++) {
-                consumer(ConsumerEntry.read(reader.next()), into, rules, limit);
+                consumer(reader.nextConsumer(), into, rules, limit);
             }
             long stated = lastSequence;
             long[] before = {firstSequence - 1};
@@ -93,10 +99,10 @@ final class Archive {
     /** Reads the messages again. */
     void messages(Messages into) throws IOException, InterruptedException {
         try (InputStream in = open()) {
-            ArchiveReader reader = new ArchiveReader(in);
+            ArchiveEntries reader = entries(in);
             int consumers = state(reader.next());
             for (int i = 0; i < consumers; i++) {
-                reader.next();
+                reader.nextConsumer();
             }
             forEach(reader, into);
         }
@@ -107,10 +113,22 @@ final class Archive {
     }
 
     private InputStream open() throws IOException {
-        return new S2Input(new BufferedInputStream(source.open(), 1 << 16));
+        return new BufferedInputStream(new S2Input(new BufferedInputStream(source.open(), 1 << 16)), 1 << 16);
     }
 
-    private static void forEach(ArchiveReader reader, Messages into) throws IOException, InterruptedException {
+    private ArchiveEntries entries(InputStream in) throws IOException {
+        if (!TarFiles.isTar(in)) {
+            return new ArchiveReader(in);
+        }
+        if (tar == null) {
+            try (InputStream first = open()) {
+                tar = TarSnapshot.read(first, tarTerms);
+            }
+        }
+        return tar.entries(in);
+    }
+
+    private static void forEach(ArchiveEntries reader, Messages into) throws IOException, InterruptedException {
         for (ArchiveEntry entry = reader.next(); !entry.isEnd(); entry = reader.next()) {
             if (entry.sequence() == 0) {
                 throw new ArchiveException("\"" + Subjects.toUtf8(entry.name()) + "\" stands where messages should");

@@ -14,12 +14,12 @@ import java.nio.charset.StandardCharsets;
  *
  * Numbers are varints. A name is never taken for the name of a file. No length is believed beyond what a message may have.
  */
-final class ArchiveReader {
+final class ArchiveReader implements ArchiveEntries {
     static final String MAGIC = "NATSARC1";
     private static final int MOST_NAME = 0xffff;
 
     /** More than the longest message and its headers. */
-    private static final int MOST_BODY = 65 << 20;
+    static final int MOST_BODY = 65 << 20;
 
     private final InputStream in;
     private boolean started;
@@ -29,13 +29,14 @@ final class ArchiveReader {
     }
 
     /** The next entry; the end is an entry too, so that a cut archive is told from a whole one. */
-    ArchiveEntry next() throws IOException {
+    @Override
+    public ArchiveEntry next() throws IOException {
         if (!started) {
             started = true;
             byte[] magic = in.readNBytes(MAGIC.length());
             if (!new String(magic, StandardCharsets.ISO_8859_1).equals(MAGIC)) {
-                throw new ArchiveException("not an archive of format 2 (" + MAGIC
-                        + "); those of servers before 2.15 cannot be restored here");
+                throw new ArchiveException(
+                        "neither an archive of format 2 (" + MAGIC + ") nor a tar archive of a stream");
             }
         }
         int name = length("name", MOST_NAME);
@@ -51,8 +52,13 @@ final class ArchiveReader {
         return new ArchiveEntry(text, time, sequence, headers, exactly(headers + payload));
     }
 
-    /** Reads what is left, so that all of it is verified. */
-    void drain() throws IOException {
+    @Override
+    public ConsumerEntry nextConsumer() throws IOException {
+        return ConsumerEntry.read(next());
+    }
+
+    @Override
+    public void drain() throws IOException {
         in.transferTo(java.io.OutputStream.nullOutputStream());
     }
 

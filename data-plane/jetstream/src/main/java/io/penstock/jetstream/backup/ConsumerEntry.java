@@ -65,30 +65,38 @@ record ConsumerEntry(String name, ConsumerConfig config, ConsumerProgress progre
         if (!entry.name().startsWith(ArchiveEntry.CONSUMERS) || entry.sequence() != 0) {
             throw new ArchiveException("a consumer should follow, not \"" + Subjects.toUtf8(entry.name()) + "\"");
         }
-        String wire = entry.name().substring(ArchiveEntry.CONSUMERS.length());
-        String name = Subjects.toUtf8(wire);
-        boolean plain = Subjects.isValidLiteral(wire) && wire.indexOf('.') < 0 && wire.length() <= MOST_NAME;
-        if (!plain || name.contains("/") || name.contains("\\")) {
-            throw new ArchiveException("\"" + name + "\" is not the name of a consumer");
-        }
+        String name = name(entry.name().substring(ArchiveEntry.CONSUMERS.length()));
         try {
             JsonNode node = JetStreamJson.read(entry.body(), JsonNode.class, false);
             if (!node.path("config").isObject() || !node.path("state").isObject()) {
                 throw new ArchiveException("consumer " + name + " has no configuration or no state");
             }
-            ConsumerConfig config =
-                    JetStreamJson.read(JetStreamJson.write(node.get("config")), ConsumerConfig.class, false);
-            boolean same = (config.name().isEmpty() || config.name().equals(name))
-                    && (config.durableName().isEmpty() || config.durableName().equals(name));
-            if (!same) {
-                throw new ArchiveException("consumer " + name + " has another name in its configuration");
-            }
-            // Its replicas are its stream's.
-            ConsumerConfig stored = config.toBuilder().name(name).numReplicas(0).build();
-            return new ConsumerEntry(name, stored, progress(node.get("state"), node.path(OURS)));
+            return new ConsumerEntry(
+                    name, config(name, node.get("config")), progress(node.get("state"), node.path(OURS)));
         } catch (InvalidJsonException | NumberFormatException e) {
             throw new ArchiveException("consumer " + name + " cannot be read: " + e.getMessage());
         }
+    }
+
+    /** The name of a consumer from its wire bytes. */
+    static String name(String wire) throws ArchiveException {
+        String name = Subjects.toUtf8(wire);
+        boolean plain = Subjects.isValidLiteral(wire) && wire.indexOf('.') < 0 && wire.length() <= MOST_NAME;
+        if (!plain || name.contains("/") || name.contains("\\")) {
+            throw new ArchiveException("\"" + name + "\" is not the name of a consumer");
+        }
+        return name;
+    }
+
+    static ConsumerConfig config(String name, JsonNode node) throws ArchiveException, InvalidJsonException {
+        ConsumerConfig config = JetStreamJson.read(JetStreamJson.write(node), ConsumerConfig.class, false);
+        boolean same = (config.name().isEmpty() || config.name().equals(name))
+                && (config.durableName().isEmpty() || config.durableName().equals(name));
+        if (!same) {
+            throw new ArchiveException("consumer " + name + " has another name in its configuration");
+        }
+        // Its replicas are its stream's.
+        return config.toBuilder().name(name).numReplicas(0).build();
     }
 
     private static ConsumerProgress progress(JsonNode state, JsonNode ours) {

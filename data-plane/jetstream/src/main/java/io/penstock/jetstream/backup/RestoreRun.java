@@ -49,6 +49,7 @@ final class RestoreRun {
     private final Receiver receiver;
     private final Staging file;
     private final Restores.Terms terms;
+    private final TarSnapshot.Terms tarTerms;
     private final Ending ending;
 
     /** The stream nobody sees; owned by the loop. */
@@ -60,6 +61,7 @@ final class RestoreRun {
             Receiver receiver,
             Staging file,
             Restores.Terms terms,
+            TarSnapshot.Terms tarTerms,
             Ending ending) {
         this.account = account;
         this.host = account.host();
@@ -67,6 +69,7 @@ final class RestoreRun {
         this.receiver = receiver;
         this.file = file;
         this.terms = terms;
+        this.tarTerms = tarTerms;
         this.ending = ending;
     }
 
@@ -135,7 +138,7 @@ final class RestoreRun {
 
     private ObjectNode restore() throws IOException, InterruptedException {
         StreamConfig config = target.localConfig();
-        Archive archive = new Archive(file::read);
+        Archive archive = new Archive(file::read, tarTerms);
         RestoredStream rest =
                 new RestoredStream(account.name(), config, host.loop().now());
         archive.verify(config, rest, terms.rules(), terms.consumers(), RestoreRun::size);

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.backup;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.EventIds;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
@@ -13,6 +14,7 @@ import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.GoTime;
+import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import java.io.IOException;
@@ -82,7 +84,7 @@ public final class Restores {
         });
         String subject = "$JS.SNAPSHOT.RESTORE." + Subjects.fromUtf8(name) + "." + EventIds.next();
         InternalSubscription subscription = account.client().subscribe(subject, receiver::take);
-        new RestoreRun(account, target, receiver, file, terms, (info, error) -> {
+        new RestoreRun(account, target, receiver, file, terms, tarTerms(call, terms), (info, error) -> {
                     subscription.close();
                     sessions.leave(account);
                     ObjectNode ended = JetStreamJson.object();
@@ -105,5 +107,19 @@ public final class Restores {
                 .start();
         started.accept(subject);
         account.advisories().backup(CREATED, name, JetStreamJson.object(), call.origin());
+    }
+
+    private static TarSnapshot.Terms tarTerms(ApiCall call, Terms terms) {
+        long node = call.account().host().options().maxStorage();
+        long room = terms.mostBytes() < 0 || (node >= 0 && node < terms.mostBytes()) ? node : terms.mostBytes();
+        long first;
+        try {
+            first = JetStreamJson.read(call.body(), JsonNode.class, false)
+                    .at("/state/first_seq")
+                    .asLong();
+        } catch (InvalidJsonException e) {
+            throw JsError.INVALID_JSON.raise(e.getMessage());
+        }
+        return TarSnapshot.Terms.of(room, first);
     }
 }
