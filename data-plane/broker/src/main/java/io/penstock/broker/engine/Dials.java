@@ -98,6 +98,7 @@ final class Dials {
                 target.nodeId = nodeId;
                 target.nodeName = name;
                 target.failures = 0;
+                mesh.targetsChanged();
                 attend(target);
                 return;
             }
@@ -238,6 +239,7 @@ final class Dials {
         switch (outcome) {
             case OPENED -> {
                 target.failures = 0;
+                mesh.targetsChanged();
                 attend(target);
             }
             case SELF -> {
