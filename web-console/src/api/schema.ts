@@ -3286,9 +3286,11 @@ export interface components {
             valid: boolean;
             consumer: components["schemas"]["Consumer"];
             changes: components["schemas"]["FieldChange"][];
+            impact?: components["schemas"]["UpdateImpact"];
         };
         ConsumerDeleteDryRun: {
             affected: components["schemas"]["ConsumerAffected"];
+            impact?: components["schemas"]["UpdateImpact"];
         };
         ConsumerAffected: {
             /** Format: uint64 */
@@ -4723,7 +4725,7 @@ export interface components {
             /** @description False when `messages` is an estimate. */
             exact: boolean;
         };
-        /** @description Only in the dry run of an update of a stream or bucket. */
+        /** @description In the dry run of an update of a stream, bucket or consumer, and of a consumer's deletion. A consumer's change removes messages only from a stream with interest retention. */
         UpdateImpact: {
             removes: components["schemas"]["Removal"];
         };

@@ -59,7 +59,7 @@ class MigrationTest {
             assertThat(one(statement, "select min_replicas::text from project")).isEqualTo("1");
 
             assertThat(one(statement, "select desired_generation || sync_state from account"))
-                    .isEqualTo("4syncing");
+                    .isEqualTo("5syncing");
             assertThat(one(statement, "select account_id from sync_task")).isEqualTo("acct_1");
             assertThat(one(statement, "select project_id from resource_locator where id = 'iss_1'"))
                     .isEqualTo("proj_1");

@@ -77,6 +77,8 @@ class PurgeTest extends ApiTest {
         tenant.api().delete(path, "If-Match", made.header("ETag"));
         String ofIt = " where account_id = '" + tenant.account() + "'";
         execute(tenant, "update stream_record set created = 'another one'" + ofIt);
+        // The new stream does not have the protection that the deleted one had.
+        broker.config(tenant.account(), "S").remove("metadata");
         assertThat(tenant.api().get(path).status()).as("made anew by a client").isEqualTo(200);
         due(tenant, ofIt);
         assertThat(tenant.api().get(path).status()).isEqualTo(200);

@@ -220,6 +220,52 @@ class RealStreamsTest extends ApiTest {
         assertRemoves(tenant.accountPath() + "/kv/k", "KV_k", "{\"history\": null}", 2, true);
     }
 
+    @Test
+    void aDryRunCountsWhatAnInterestStreamLosesWithAConsumer() throws Exception {
+        created(streams, Map.of("name", "S", "subjects", List.of("s.*"), "retention", "interest"));
+        String consumers = streams + "/S/consumers";
+        created(consumers, Map.of("name", "all"));
+        for (String subject : List.of("s.a", "s.a", "s.a", "s.b", "s.b", "s.c")) {
+            ask(subject, "x");
+        }
+        assertRemoves(consumers + "/all", "S", Map.of("description", "d"), 0, true);
+        assertRemoves(consumers + "/all", "S", Map.of("filter_subjects", List.of("s.a", "s.b")), 1, true);
+        created(consumers, Map.of("name", "b", "filter_subject", "s.b"));
+        assertThat(api.delete(consumers + "/b?dry_run=true", "If-Match", "*").text("impact.removes.messages"))
+                .isEqualTo("0");
+        assertThat(api.delete(consumers + "/all?dry_run=true", "If-Match", "*").text("impact.removes.messages"))
+                .isEqualTo("3");
+        api.delete(consumers + "/all", "If-Match", "*");
+        assertThat(api.get(streams + "/S").text("state.messages")).isEqualTo("2");
+    }
+
+    @Test
+    void theDryRunOfAnActionIsRefusedAsTheActionIs() throws Exception {
+        created(streams, Map.of("name", "S", "deny_purge", true, "deny_delete", true));
+        ask("S", "x");
+        String stream = streams + "/S";
+        created(stream + "/consumers", Map.of("name", "new", "deliver_policy", "new"));
+        created(
+                stream + "/consumers",
+                Map.of("name", "time", "deliver_policy", "by_start_time", "opt_start_time", "2200-01-01T00:00:00Z"));
+        Map.of(
+                        "/actions/purge", Map.of(),
+                        "/consumers/new/actions/reset", Map.of("seq", "1"),
+                        "/consumers/time/actions/reset", Map.of("seq", "1"),
+                        "/consumers/new/actions/unpin", Map.of("group", "g"))
+                .forEach((action, body) -> {
+                    assertThat(api.post(stream + action + "?dry_run=true", body).code())
+                            .as(action)
+                            .isEqualTo("broker_rejected");
+                    assertThat(api.post(stream + action, body).code())
+                            .as(action)
+                            .isEqualTo("broker_rejected");
+                });
+        for (String query : List.of("?dry_run=true", "")) {
+            assertThat(api.delete(stream + "/messages/1" + query).code()).isEqualTo("broker_rejected");
+        }
+    }
+
     private static void assertSameRefusal(Answer dry, Answer real) {
         assertThat(real.status()).as(String.valueOf(real.body())).isBetween(400, 499);
         assertThat(dry.status()).as(String.valueOf(real.body())).isEqualTo(real.status());

@@ -99,9 +99,9 @@ public class NatsBroker implements Broker {
     public Reply request(String accountId, String subject, Map<String, String> headers, byte[] payload) {
         Headers sent = new Headers();
         headers.forEach((name, value) -> sent.add(name, value));
-        requireRoom(accountId, payload.length + (sent.isEmpty() ? 0 : sent.serializedLength()));
+        long size = payload.length + (sent.isEmpty() ? 0L : sent.serializedLength());
         for (int attempt = 1; ; attempt++) {
-            try (SharedConnection shared = connection(accountId)) {
+            try (SharedConnection shared = connectionFor(accountId, size)) {
                 Optional<Reply> reply = ask(shared.connection(), subject, sent, payload);
                 if (reply.isPresent()) {
                     return reply.get();
@@ -118,30 +118,35 @@ public class NatsBroker implements Broker {
         }
     }
 
-    /** The client library would throw, or the node close the connection. The limit may have been raised since we connected. */
-    private void requireRoom(String accountId, long size) {
-        if (size <= payloadLimit(accountId)) {
-            return;
+    /** A connection that takes a message of this size. The account's limit may have been raised since we connected. */
+    private SharedConnection connectionFor(String accountId, long size) {
+        SharedConnection shared = connection(accountId);
+        if (size > payloadLimit(shared)) {
+            shared.close();
+            disconnect(lanes.get(accountId));
+            shared = connection(accountId);
         }
-        Lane lane = lanes.get(accountId);
-        synchronized (lane) {
-            close(lane.connection);
-            lane.connection = null;
-        }
-        long limit = payloadLimit(accountId);
+        long limit = payloadLimit(shared);
         if (size > limit) {
+            shared.close();
             throw ProblemException.of(
                             ErrorCode.BROKER_REJECTED,
                             "This needs a message of " + size + " bytes; the broker takes at most " + limit
                                     + " on this account. See its limit payload_bytes.")
                     .param("limit", limit);
         }
+        return shared;
     }
 
-    private long payloadLimit(String accountId) {
-        try (SharedConnection shared = connection(accountId)) {
-            long limit = shared.connection().getMaxPayload();
-            return limit > 0 ? limit : Long.MAX_VALUE;
+    private static long payloadLimit(SharedConnection shared) {
+        long limit = shared.connection().getMaxPayload();
+        return limit > 0 ? limit : Long.MAX_VALUE;
+    }
+
+    private static void disconnect(Lane lane) {
+        synchronized (lane) {
+            close(lane.connection);
+            lane.connection = null;
         }
     }
 
@@ -344,12 +349,7 @@ public class NatsBroker implements Broker {
 
     @PreDestroy
     void closeAll() {
-        lanes.values().forEach(lane -> {
-            synchronized (lane) {
-                close(lane.connection);
-                lane.connection = null;
-            }
-        });
+        lanes.values().forEach(NatsBroker::disconnect);
     }
 
     private static void close(SharedConnection connection) {

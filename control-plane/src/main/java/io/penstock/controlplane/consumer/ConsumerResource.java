@@ -151,7 +151,7 @@ public class ConsumerResource {
         JsonNode current = jetStream.consumer(account, stream, checked(consumer));
         Etags.require(ifMatch, Views.etag(current));
         if (dryRun) {
-            return Response.ok(Map.of("affected", Consumers.affected(current))).build();
+            return Response.ok(consumers.tryDelete(account, current)).build();
         }
         consumers.delete(account, stream, consumer, current);
         return Response.noContent().build();
@@ -218,6 +218,7 @@ public class ConsumerResource {
         access.require(account, stream, Permission.CONSUMERS_WRITE);
         JsonNode current = jetStream.consumer(account, stream, checked(consumer));
         if (dryRun) {
+            consumers.tryAction(account, current, action);
             return Response.ok(DryRuns.action(
                             Map.of("messages", current.path("num_pending").asText("0"))))
                     .build();

@@ -8,6 +8,7 @@ import io.penstock.controlplane.broker.ConfigCodec;
 import io.penstock.controlplane.broker.Configs;
 import io.penstock.controlplane.broker.JetStream;
 import io.penstock.controlplane.broker.Views;
+import io.penstock.controlplane.stream.Removals;
 import io.penstock.controlplane.stream.StreamKind;
 import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.Names;
@@ -42,6 +43,9 @@ public class Consumers {
 
     @Inject
     BrokerAudit audit;
+
+    @Inject
+    Removals removals;
 
     @Inject
     Clock clock;
@@ -162,7 +166,57 @@ public class Consumers {
         }
         ObjectNode info = current.deepCopy();
         info.set("config", config);
-        return dryRun(account, info, current.path("config"), config);
+        return dryRun(account, info, current.path("config"), config)
+                .set("impact", removals.ofConsumerUpdate(account, current, config));
+    }
+
+    ObjectNode tryDelete(String account, JsonNode current) {
+        ObjectNode out = NODES.objectNode();
+        out.set("affected", affected(current));
+        return out.set("impact", removals.ofConsumerDeletion(account, current));
+    }
+
+    /** Refuses, for a dry run, an action that the broker would refuse. */
+    void tryAction(String account, JsonNode current, Action action) {
+        JsonNode config = current.path("config");
+        if (action instanceof Action.Unpin(String group)
+                && config.path("priority_groups")
+                        .valueStream()
+                        .noneMatch(one -> one.asText().equals(group))) {
+            throw ProblemException.of(
+                    ErrorCode.BROKER_REJECTED, "The broker would refuse: the consumer has no such priority group.");
+        }
+        if (action instanceof Action.Reset(String seq)
+                && seq != null
+                && !mayStartAt(account, current, new BigInteger(seq))) {
+            throw ProblemException.of(
+                    ErrorCode.BROKER_REJECTED,
+                    "The broker would refuse: deliver_policy "
+                            + config.path("deliver_policy").asText() + " does not allow a reset to this sequence.");
+        }
+    }
+
+    private boolean mayStartAt(String account, JsonNode consumer, BigInteger seq) {
+        JsonNode config = consumer.path("config");
+        String stream = consumer.path("stream_name").asText();
+        return seq.signum() == 0
+                || switch (config.path("deliver_policy").asText("all")) {
+                    case "all" -> true;
+                    case "by_start_sequence" ->
+                        seq.compareTo(config.path("opt_start_seq").bigIntegerValue()) >= 0;
+                    case "by_start_time" ->
+                        seq.compareTo(BigInteger.valueOf(firstSince(account, stream, config.path("opt_start_time"))))
+                                >= 0;
+                    default -> false;
+                };
+    }
+
+    private long firstSince(String account, String stream, JsonNode time) {
+        return jetStream
+                .message(account, stream, NODES.objectNode().set("start_time", time))
+                .map(message -> message.path("seq").asLong())
+                .orElseGet(() ->
+                        jetStream.stream(account, stream).at("/state/last_seq").asLong() + 1);
     }
 
     void delete(String account, String stream, String consumer, JsonNode current) {

@@ -5,17 +5,19 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.broker.JetStream;
 import io.penstock.controlplane.stream.StreamAccess.Found;
+import io.penstock.controlplane.web.SubjectPatterns;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 
 /**
  * Counts the stored messages that a new configuration removes. It reads counters and a few messages of the broker, never the whole
  * stream. Where it cannot count it estimates, and an estimate is 0 only when nothing goes.
  */
 @ApplicationScoped
-class Removals {
+public class Removals {
     /** The most subjects, or sequences of deleted messages, that are fetched for a count. */
     private static final int MOST_FETCHED = 100_000;
 
@@ -44,12 +46,81 @@ class Removals {
         }
     }
 
-    /** The `impact` of a dry run. */
+    /** The `impact` of the dry run of a stream's update. */
     ObjectNode impact(Found stream, JsonNode next) {
-        long messages = stream.info().at("/state/messages").asLong();
-        long bytes = stream.info().at("/state/bytes").asLong();
-        boolean unchanged = next.equals(stream.info().path("config"));
-        Count count = messages == 0 || unchanged ? Count.NONE : count(stream, next, messages, bytes);
+        JsonNode state = stream.info().path("state");
+        long messages = state.path("messages").asLong();
+        boolean nothing = messages == 0 || next.equals(stream.info().path("config"));
+        return impact(
+                state,
+                nothing
+                        ? Count.NONE
+                        : count(stream, next, messages, state.path("bytes").asLong()));
+    }
+
+    /** The `impact` of deleting a consumer: an interest stream loses what only this consumer still needs. */
+    public ObjectNode ofConsumerDeletion(String account, JsonNode consumer) {
+        return ofConsumer(account, consumer, List.of());
+    }
+
+    /** The `impact` of a consumer's new configuration: an interest stream loses what its filter no longer matches. */
+    public ObjectNode ofConsumerUpdate(String account, JsonNode consumer, JsonNode next) {
+        List<String> filters = filters(next);
+        boolean narrower = filters(consumer.path("config")).stream()
+                .anyMatch(old -> filters.stream().noneMatch(filter -> SubjectPatterns.isWithin(old, filter)));
+        return narrower ? ofConsumer(account, consumer, filters) : impact(NODES.objectNode(), Count.NONE);
+    }
+
+    private static List<String> filters(JsonNode config) {
+        List<String> many = config.path("filter_subjects")
+                .valueStream()
+                .map(JsonNode::asText)
+                .toList();
+        String one = config.path("filter_subject").asText();
+        return many.isEmpty() ? List.of(one.isEmpty() ? ">" : one) : many;
+    }
+
+    private ObjectNode ofConsumer(String account, JsonNode consumer, List<String> filters) {
+        String stream = consumer.path("stream_name").asText();
+        JsonNode info = jetStream.stream(account, stream);
+        JsonNode state = info.path("state");
+        if (!"interest".equals(info.at("/config/retention").asText())) {
+            return impact(state, Count.NONE);
+        }
+        long messages = state.path("messages").asLong();
+        List<Long> others = jetStream.consumers(account, stream).stream()
+                .filter(other -> !other.path("name").equals(consumer.path("name")))
+                .map(Removals::needed)
+                .filter(count -> count > 0)
+                .toList();
+        long unneeded =
+                Math.max(0, messages - others.stream().max(Long::compare).orElse(0L));
+        if (filters.isEmpty()) {
+            long most = Math.min(unneeded, others.isEmpty() ? messages : needed(consumer));
+            return impact(state, new Count(most, others.size() <= 1 || most == 0));
+        }
+        boolean countable = state.path("num_subjects").asLong() <= MOST_FETCHED;
+        long unmatched = countable ? unmatched(account, stream, filters) : messages;
+        long most = Math.min(unmatched, Math.min(unneeded, needed(consumer)));
+        return impact(state, new Count(most, (countable && others.isEmpty()) || most == 0));
+    }
+
+    private long unmatched(String account, String stream, List<String> filters) {
+        return jetStream.subjects(account, stream, ">").entrySet().stream()
+                .filter(held -> filters.stream().noneMatch(filter -> SubjectPatterns.isWithin(held.getKey(), filter)))
+                .mapToLong(Map.Entry::getValue)
+                .sum();
+    }
+
+    /** Messages that the consumer still has to get or acknowledge. */
+    private static long needed(JsonNode consumer) {
+        return consumer.path("num_pending").asLong()
+                + consumer.path("num_ack_pending").asLong();
+    }
+
+    private static ObjectNode impact(JsonNode state, Count count) {
+        long messages = state.path("messages").asLong();
+        long bytes = state.path("bytes").asLong();
         long removed = Math.min(messages, count.messages());
         ObjectNode impact = NODES.objectNode();
         impact.putObject("removes")
@@ -149,8 +220,7 @@ class Removals {
             return Count.NONE;
         }
         List<Long> wanted = jetStream.consumers(stream.account(), stream.name()).stream()
-                .map(info -> info.path("num_pending").asLong()
-                        + info.path("num_ack_pending").asLong())
+                .map(Removals::needed)
                 .filter(count -> count > 0)
                 .toList();
         long most = Math.max(0, messages - wanted.stream().max(Long::compare).orElse(0L));

@@ -25,7 +25,8 @@ record ReplicaRule(int usual, int minimum) {
                     "min_replicas",
                     "at least " + minimum + ", the project's min_replicas, or 1 for a stream without copies");
         }
-        boolean exempt = replicas == 1 && (minimum > 1 || MetadataFlag.SINGLE_REPLICA.isSet(config));
+        // Also without a minimum: the broker may not have heard yet that the project has lowered it.
+        boolean exempt = replicas == 1 && (asked.isNumber() || MetadataFlag.SINGLE_REPLICA.isSet(config));
         ObjectNode out = MetadataFlag.SINGLE_REPLICA.set(config, exempt);
         return asked.isNumber() ? out.set(FIELD, asked) : out.put(FIELD, usual);
     }
