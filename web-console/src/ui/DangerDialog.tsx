@@ -33,6 +33,8 @@ interface Props {
   onClose: () => void;
   /** Verb and noun, also on the button: "Delete stream". */
   act: string;
+  /** The words before the name in the title, where `act` does not fit there. */
+  title?: string;
   name: string;
   impact: readonly ImpactRow[];
   /** What cannot be undone, or for how long it can. */
@@ -42,7 +44,7 @@ interface Props {
 }
 
 /** A destructive act: counts first, then the typed name; the focus starts on the safe button. */
-export function DangerDialog({ opened, onClose, act, name, impact, consequence, onConfirm, children }: Props) {
+export function DangerDialog({ opened, onClose, act, title = act, name, impact, consequence, onConfirm, children }: Props) {
   const [typed, setTyped] = useState('');
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<unknown>(null);
@@ -73,7 +75,7 @@ export function DangerDialog({ opened, onClose, act, name, impact, consequence, 
       onClose={close}
       title={
         <>
-          {act} <span className="mono break">{name}</span>
+          {title} <span className="mono break">{name}</span>
         </>
       }
       foot={

@@ -32,6 +32,7 @@ export function ConfirmEdit({ name, things, edit, onConfirm, onClose }: Props) {
       opened
       onClose={onClose}
       act={removal ? 'Save and remove data' : 'Save for good'}
+      title={removal ? 'Save and remove data from' : undefined}
       name={name}
       impact={[...removed, ...fixed]}
       consequence={

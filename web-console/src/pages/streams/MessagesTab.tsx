@@ -165,8 +165,9 @@ export function MessagesTab({ account, stream, search }: Props) {
       ) : null}
       <div className="line wrap small ink3" style={{ marginBottom: 8 }}>
         {from === 'latest' && refreshSeconds > 0 ? <StateMark state="work">Follows the newest, read every {refreshSeconds} s</StateMark> : null}
-        {from === 'latest' && chosen !== undefined ? (
-          <button type="button" className="text-button" onClick={() => go({})}>
+        {from === 'latest' ? (
+          // It keeps its place while hidden, so that nothing moves under the press that chooses a message.
+          <button type="button" className="text-button" style={{ visibility: chosen === undefined ? 'hidden' : 'visible' }} onClick={() => go({})}>
             Let the viewer follow too
           </button>
         ) : null}
