@@ -51,20 +51,19 @@ test('an edit asks too when it is merged with another one', async ({ page, state
   expect(entry.stream.max_msgs).toBe(-1);
 });
 
-test('a smaller bucket asks first', async ({ page, state, url }) => {
-  const made = makeKv('flags', {}, { a: '1', b: '2' }, state.now());
-  Object.assign(made.bucket, { values: 2, bytes: 2_000, max_bytes: -1 });
+test('a shorter history of a bucket asks first', async ({ page, state, url }) => {
+  const made = makeKv('flags', { history: 5 }, { a: '1', b: '2', c: '3' }, state.now());
   state.access.kv.set('flags', made);
   await page.goto(`${url}${A}/kv/flags/edit`);
-  await page.getByLabel('Size', { exact: true }).fill('1 KB');
+  await page.getByLabel('Values of each key').fill('1');
   await page.getByRole('button', { name: 'Save changes' }).click();
   const dialog = page.getByRole('dialog', { name: /Save and remove data/ });
-  await expect(dialog.getByRole('row', { name: /Stored values removed/ })).toContainText('about 1');
-  expect(made.bucket.max_bytes).toBe(-1);
+  await expect(dialog.getByRole('row', { name: /Stored values removed/ })).toContainText('removed3');
+  expect(made.bucket.history).toBe(5);
   await dialog.getByLabel(/to go on/).fill('flags');
   await dialog.getByRole('button', { name: 'Save and remove data' }).click();
-  await expect(page.getByText('Bucket flags changed: max_bytes.')).toBeVisible();
-  expect(made.bucket.max_bytes).toBe(1_000);
+  await expect(page.getByText('Bucket flags changed: history.')).toBeVisible();
+  expect(made.bucket.history).toBe(1);
 });
 
 test('a payload is shown, copied and downloaded as it is stored', async ({ page, state, url }) => {

@@ -4,7 +4,6 @@ import { type Answer, type Call, page, Refusal } from './call';
 import { iso } from './ids';
 import type { TestingState } from './seed';
 import { subjectsOverlap } from '../src/lib/subject';
-import { impactOf } from './removal';
 
 const FITS = { valid: true, changes: [], affected: {}, warnings: [], restorable_until: null };
 
@@ -28,9 +27,11 @@ export class BucketRoutes {
     return [200, { valid: true, changes: [], affected: { bytes: bucket.bytes, ...more }, warnings: [], restorable_until: iso(this.state.now() + 7 * 86_400_000) }];
   }
 
-  private patch(call: Call, bucket: KvBucket | ObjectBucket): Answer {
+  private patch(call: Call, bucket: KvBucket | ObjectBucket, entries: TestingKv['entries'] = new Map()): Answer {
     if (call.headers.get('if-match') !== bucket.etag) throw new Refusal(412, 'version_mismatch', `${bucket.name} was changed meanwhile.`);
-    if (this.dry(call)) return [200, { ...FITS, impact: impactOf({ messages: 'values' in bucket ? bucket.values : 0, bytes: bucket.bytes }, call.body) }];
+    const history = Number(call.body.history ?? Infinity);
+    const gone = [...entries.values()].reduce((sum, held) => sum + Math.max(0, held.revisions - history), 0);
+    if (this.dry(call)) return [200, { ...FITS, impact: { removes: { messages: String(gone), bytes: gone * 60, exact: true } } }];
     Object.assign(bucket, call.body, { etag: `"v${Number(/\d+/.exec(bucket.etag)?.[0]) + 1}"` });
     return [200, bucket];
   }
@@ -50,7 +51,7 @@ export class BucketRoutes {
     const found = this.access.kv.get(name);
     if (!found) throw new Refusal(404, 'not_found', `No bucket ${name}.`);
     if (part === 'entries') return key ? this.entry(call, found, key) : this.keys(call, found);
-    if (call.method === 'PATCH') return this.patch(call, found.bucket);
+    if (call.method === 'PATCH') return this.patch(call, found.bucket, found.entries);
     if (call.method === 'DELETE') {
       const answer = this.impact(found.bucket, { entries: found.entries.size });
       if (this.dry(call)) return answer;

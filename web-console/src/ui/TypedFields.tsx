@@ -65,7 +65,7 @@ function TypedField<T, Unit extends string>(props: TypedProps<T, Unit>) {
       optional={props.optional ?? false}
       error={error}
       help={help}
-      understood={understood && `Read as ${understood}`}
+      understood={understood && understood !== value ? `Read as ${understood}` : null}
     >
       {(id, described) => (
         <span className={error ? 'input wrong' : 'input'}>

@@ -18,6 +18,8 @@ import { Loading } from '../../ui/states';
 import { noteDone } from '../../ui/done-notes';
 import { ConsumerFields, type ConsumerFormApi, consumerReasons } from './ConsumerFields';
 import { allRead } from '../../lib/typed/reading';
+import { big, count } from '../../lib/format';
+import { DangerDialog } from '../../ui/DangerDialog';
 
 export function ConsumerEditPage() {
   const { account, stream, consumer: name } = useParams({ from: '/accounts/$account/streams/$stream/consumers/$consumer/edit' });
@@ -43,6 +45,9 @@ function Editor({ start, account, onRestart }: { start: Consumer; account: strin
   const [busy, setBusy] = useState(false);
   const [failure, setFailure] = useState<ApiError | null>(null);
   const [theirs, setTheirs] = useState<Consumer | null>(null);
+  const [asking, setAsking] = useState<{ patch: Change[]; etag: string } | null>(null);
+  const live = useConsumer(account, start.stream_name, start.name).data ?? start;
+  const open = big(live.num_pending) + big(live.num_ack_pending);
   const before = fromConsumer(start);
   const form = useForm<ConsumerForm & Record<string, unknown>>({
     initialValues: { ...before },
@@ -51,7 +56,10 @@ function Editor({ start, account, onRestart }: { start: Consumer; account: strin
   }) as ConsumerFormApi;
   const list = between(start, form.values);
 
-  const save = async (patch: Change[], etag: string) => {
+  const save = async (patch: Change[], etag: string, confirmed = false) => {
+    // An interest stream drops the messages that only the old filter wanted.
+    const mayRemove = stream.data?.retention === 'interest' && open > 0n && form.values.filters.length > 0 && patch.some(({ field }) => field.startsWith('filter_subject'));
+    if (mayRemove && !confirmed) return setAsking({ patch, etag });
     setBusy(true);
     setFailure(null);
     try {
@@ -129,6 +137,18 @@ function Editor({ start, account, onRestart }: { start: Consumer; account: strin
           </aside>
         </div>
       )}
+      {asking ? (
+        <DangerDialog
+          opened
+          onClose={() => setAsking(null)}
+          act="Change filter"
+          title="Change the filter of"
+          name={start.name}
+          impact={[{ what: 'Stored messages removed', figure: `at most ${count(open)}` }]}
+          consequence={`${start.stream_name} keeps a message only while a consumer wants it. Those outside the new filter that no other consumer waits for are removed for good.`}
+          onConfirm={() => save(asking.patch, asking.etag, true)}
+        />
+      ) : null}
     </>
   );
 }

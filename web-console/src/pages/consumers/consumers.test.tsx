@@ -57,6 +57,20 @@ it('saves only the fields that were changed, and locks what the broker fixes', a
   expect(consumerOf(state, 'billing-worker')).toMatchObject({ max_ack_pending: 2500, ack_wait: '5m0s', max_deliver: 5 });
 });
 
+it('asks before a new filter lets an interest stream drop messages', async () => {
+  const state = freightState();
+  Object.assign(state.streams.get('ORDERS')?.stream ?? {}, { retention: 'interest' });
+  const { api, user } = renderApp(`${CONSUMERS}/billing-worker/edit`, state);
+  await screen.findByPlaceholderText('orders.>');
+  await user.type(screen.getByLabelText(/Only subjects/), '{Backspace}orders.eu.paid,');
+  await user.click(screen.getByRole('button', { name: 'Save changes' }));
+  const dialog = await screen.findByRole('dialog');
+  expect(dialog.textContent).toMatch(/at most [\d,]+/);
+  expect(api.calls.some((call) => call.startsWith('PATCH'))).toBe(false);
+  await user.type(within(dialog).getByLabelText(/to go on/), 'billing-worker{Enter}');
+  await expect.poll(() => consumerOf(state, 'billing-worker').filter_subject).toBe('orders.eu.paid');
+});
+
 it('turns a 412 of a consumer into a choice', async () => {
   const state = freightState();
   const { user } = renderApp(`${CONSUMERS}/billing-worker/edit`, state);
