@@ -316,7 +316,7 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
         impact={[
           { what: 'Messages out for ack', figure: count(impact.num_ack_pending), more: 'their acks are refused' },
           { what: 'Pulls that end', figure: count(impact.num_waiting) },
-          { what: 'Not yet delivered', figure: count(impact.num_pending), more: `stay in ${stream.name}` },
+          { what: 'Not yet delivered', figure: count(impact.num_pending), more: stream.retention === 'interest' ? 'removed unless another consumer wants them' : `stay in ${stream.name}` },
         ]}
         consequence="Its place in the stream is forgotten. A new consumer of the same name starts where its settings say."
         onConfirm={async () => {
