@@ -97,7 +97,7 @@ test('browsing messages makes no consumer and changes nothing', async ({ page, a
   await page.keyboard.press('j');
   await page.keyboard.press('j');
   await page.getByRole('button', { name: 'First', exact: true }).click();
-  await expect(page.getByRole('button', { name: /Show message 49621229/ })).toBeVisible();
+  await expect(page.getByRole('button', { name: /Show message 49,621,229/ })).toBeVisible();
   await page.getByRole('button', { name: 'Hex' }).click();
   await expect(page.getByRole('region', { name: 'Payload as Hex' })).toContainText('000000  7b');
   expect(api.calls.filter((call) => !call.startsWith('GET'))).toEqual([]);

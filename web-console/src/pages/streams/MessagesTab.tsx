@@ -216,7 +216,7 @@ export function MessagesTab({ account, stream, search }: Props) {
                       onClick={() => show(message)}
                     >
                       <td className="mono nowrap">
-                        <button type="button" className="row-button" aria-label={`Show message ${message.seq}`} aria-pressed={message.seq === shown?.seq}>
+                        <button type="button" className="row-button" aria-label={`Show message ${count(message.seq)}`} aria-pressed={message.seq === shown?.seq}>
                           {count(message.seq)}
                         </button>
                         <div className="only-phone ink3 tiny">
