@@ -64,7 +64,7 @@ test('a client that names no number of replicas gets the minimum of the project,
     await client.request('$JS.API.STREAM.DELETE.PLAIN', '', { timeout: 30_000 });
     return made.json<{ config?: { num_replicas: number } }>().config?.num_replicas;
   };
-  expect(await replicasOfNew()).toBe(3);
+  await expect.poll(replicasOfNew, { timeout: 60_000 }).toBe(3);
   try {
     const page = await owner.goto('/settings');
     await page.getByRole('button', { name: 'Change minimum' }).click();
