@@ -48,6 +48,7 @@ final class ClusterPart implements ClusterJoin {
     private final Path directory;
     private final Consumer<String> accounts;
     private final PeerLinks links;
+    private final PeerTrust trust;
     private final ExecutorService writer = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().name("metadata-writer").daemon().factory());
     private volatile ClusterNode node;
@@ -60,7 +61,8 @@ final class ClusterPart implements ClusterJoin {
             Disk disk,
             Path directory,
             Consumer<String> accounts,
-            PeerLinks links) {
+            PeerLinks links,
+            PeerTrust trust) {
         this.broker = broker;
         this.options = options;
         this.name = name;
@@ -68,6 +70,7 @@ final class ClusterPart implements ClusterJoin {
         this.directory = directory;
         this.accounts = accounts;
         this.links = links;
+        this.trust = trust;
         this.maxHaAssets = options.jetStream().limits().maxHaAssets();
     }
 
@@ -90,11 +93,9 @@ final class ClusterPart implements ClusterJoin {
                             + " whose pauses cause elections; set PENSTOCK_JAVA_OPTS=-XX:+UseG1GC");
         }
         Address listen = listen(cluster);
-        LinkOptions link = LinkOptions.local(
-                        name,
-                        options.clusterName(),
-                        new PeerTrust(() -> broker.options().cluster()))
-                .withAddress(listen.host(), listen.port());
+        PeerTrust trust = new PeerTrust(() -> broker.options().cluster());
+        LinkOptions link =
+                LinkOptions.local(name, options.clusterName(), trust).withAddress(listen.host(), listen.port());
         PeerLinks links;
         try {
             links = TcpPeerLinks.open(link);
@@ -104,7 +105,7 @@ final class ClusterPart implements ClusterJoin {
         }
         broker.announcePeerLink(reachable(listen.host(), cluster), links.port());
         ServerLog.get().info("Listening for peer connections on " + listen.host() + ":" + links.port());
-        return new ClusterPart(broker, options, name, disk, directory, accounts, links);
+        return new ClusterPart(broker, options, name, disk, directory, accounts, links, trust);
     }
 
     private record Address(String host, int port) {}
@@ -210,6 +211,7 @@ final class ClusterPart implements ClusterJoin {
 
     void reload(JetStreamSettings next) {
         maxHaAssets = next.limits().maxHaAssets();
+        trust.closeUnpinned();
     }
 
     /** Asks for a report; {@code otherwise} when there is no answer. */

@@ -6,6 +6,8 @@ import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.NodeTls;
 import io.penstock.consensus.link.LinkTrust;
 import java.net.InetSocketAddress;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /** The peer links trust whom the routes do: the same secret, the same rules for certificates, also after a reload. */
@@ -17,8 +19,19 @@ final class PeerTrust implements LinkTrust {
 
     private NodeTls tls;
 
+    private final Set<Channel> encrypted = ConcurrentHashMap.newKeySet();
+
     PeerTrust(Supplier<ClusterOptions> options) {
         this.options = options;
+    }
+
+    /** After a reload: closes the links of nodes whose key is no longer pinned. */
+    void closeUnpinned() {
+        for (Channel channel : encrypted) {
+            if (NodeTls.isUnpinned(channel, options.get())) {
+                var _ = channel.close();
+            }
+        }
     }
 
     @Override
@@ -38,6 +51,8 @@ final class PeerTrust implements LinkTrust {
         if (tls == null) {
             return null;
         }
+        encrypted.add(channel);
+        channel.closeFuture().addListener(ignored -> encrypted.remove(channel));
         return called == null ? tls.accepting() : tls.dialling(called.getHostString(), called.getPort());
     }
 }

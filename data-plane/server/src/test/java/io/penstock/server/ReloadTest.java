@@ -84,6 +84,13 @@ class ReloadTest {
     }
 
     @Test
+    void aQueueBoundOfZeroIsTheDefault() throws Exception {
+        assertThat(options("jetstream { request_queue_limit: 0, max_buffered_msgs: 0, max_buffered_size: 0 }")
+                        .jetStream())
+                .isEqualTo(options("jetstream {}").jetStream());
+    }
+
+    @Test
     void takesListsInAnotherOrder() throws Exception {
         String listener = "websocket { port: 1, no_tls: true, allowed_origins: [%s] }";
 

@@ -266,7 +266,7 @@ class TlsWireTest {
     }
 
     @Test
-    void routesAndPeerLinksTakeTraditionalKeysAndCheckTheHost() throws Exception {
+    void routesAndPeerLinksTakeTraditionalKeysAndCheckHostAndPins() throws Exception {
         Issued elsewhere = authority.issue(EC, "/CN=elsewhere", "subjectAltName=DNS:elsewhere.test");
         String cluster = "server_name: %s\njetstream { store_dir: \"%s\" }\n"
                 + "cluster { name: c, listen: \"127.0.0.1:-1\", routes: [%s]\n %s }";
@@ -280,6 +280,16 @@ class TlsWireTest {
                         server)) {
             two.awaitLog("Node one is connected");
             two.awaitLog("No subject alternative names matching IP address");
+            one.awaitLog("link to two is up");
+
+            Path folder = directory.resolve("one");
+            String pinned = traditionalRsa.settings() + ", " + authority.trusted() + ", pinned_certs: [\""
+                    + TlsEndpoint.pin(traditionalRsa.parsed()) + "\"]";
+            assertThat(TestingProgram.reload(one, folder, cluster.formatted("one", folder, "", tls(pinned))))
+                    .contains(RELOADED);
+
+            one.awaitLog("link to two is down");
+            one.awaitLog("the node's certificate is not pinned");
         }
     }
 

@@ -2,9 +2,20 @@ package io.penstock.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.claims.AccountClaims;
+import io.penstock.claims.Claims;
+import io.penstock.claims.JwtEncoder;
+import io.penstock.claims.KeyType;
+import io.penstock.claims.NKeyPair;
+import io.penstock.claims.Permissions;
+import io.penstock.claims.UserClaims;
+import io.penstock.claims.UserLimits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.Base64;
 import java.util.List;
 import java.util.zip.Deflater;
 import org.junit.jupiter.api.Tag;
@@ -123,32 +134,54 @@ class WebSocketWireTest {
         }
     }
 
-    /** The address that the server goes by for a client that sends this header. */
-    private static String address(TestingNode node, String name, String forwardedFor) throws Exception {
+    /** Logs in with this header as a user who may come from that network only; the result is the server's answer. */
+    private static String login(TestingNode node, NKeyPair account, String network, String forwardedFor)
+            throws Exception {
+        NKeyPair user = NKeyPair.generate(KeyType.USER, new SecureRandom());
+        UserLimits limits =
+                new UserLimits(Permissions.NONE, List.of(network), List.of(), "", -1, -1, -1, false, false, List.of());
+        String jwt = sign(UserClaims.of(user.publicKey(), "u", "", limits, List.of()), account);
         try (TestingWebSocket client =
                 new TestingWebSocket(node.port("websocket"), "/", "X-Forwarded-For: " + forwardedFor)) {
-            client.frame(BINARY, LOGIN.replace("{", "{\"name\":\"" + name + "\",") + "PING\r\n");
-            client.until("PONG");
-            return node.json("connz")
-                    .path("connections")
-                    .valueStream()
-                    .filter(one -> one.path("name").asText().equals(name))
-                    .findFirst()
-                    .orElseThrow()
-                    .path("ip")
-                    .asText();
+            String nonce = client.until("\r\n").replaceFirst("(?s).*\"nonce\":\"([^\"]+)\".*", "$1");
+            String signature = Base64.getUrlEncoder()
+                    .withoutPadding()
+                    .encodeToString(user.sign(nonce.getBytes(StandardCharsets.US_ASCII)));
+            client.frame(
+                    BINARY,
+                    "CONNECT {\"verbose\":false,\"jwt\":\"" + jwt + "\",\"sig\":\"" + signature + "\"}\r\nPING\r\n");
+            String answer = client.until("PONG");
+            return answer.contains("PONG")
+                    ? "admitted from "
+                            + node.json("connz")
+                                    .at("/connections")
+                                    .findValuesAsText("ip")
+                                    .getLast()
+                    : answer;
         }
+    }
+
+    private static String sign(Claims claims, NKeyPair by) {
+        return JwtEncoder.encode(claims, by, Instant.now().getEpochSecond());
     }
 
     @ParameterizedTest
     @EnumSource
     void believesTheForwardingHeaderOfTrustedProxiesOnly(TestingProgram program) throws Exception {
-        try (TestingNode node = program.start(directory, LISTENER.formatted(""))) {
-            assertThat(address(node, "direct", "203.0.113.9")).isEqualTo("127.0.0.1");
+        NKeyPair operator = NKeyPair.generate(KeyType.OPERATOR, new SecureRandom());
+        NKeyPair account = NKeyPair.generate(KeyType.ACCOUNT, new SecureRandom());
+        String configuration = LISTENER.replace("user: u, password: p, ", "")
+                + "trusted_keys: " + operator.publicKey() + "\nresolver: MEMORY\nresolver_preload { "
+                + account.publicKey()
+                + ": " + sign(AccountClaims.builder(account.publicKey(), "A").build(), operator) + " }";
+        try (TestingNode node = program.start(directory, configuration.formatted(""))) {
+            assertThat(login(node, account, "203.0.113.0/24", "203.0.113.9")).contains("Authorization Violation");
+            assertThat(login(node, account, "127.0.0.0/8", "203.0.113.9")).isEqualTo("admitted from 127.0.0.1");
             if (program == TestingProgram.OURS) {
-                TestingProgram.reload(node, directory, LISTENER.formatted("trusted_proxies: [\"127.0.0.0/8\"]"));
-                assertThat(address(node, "proxied", "198.51.100.1, 203.0.113.9"))
-                        .isEqualTo("203.0.113.9");
+                TestingProgram.reload(node, directory, configuration.formatted("trusted_proxies: [\"127.0.0.0/8\"]"));
+                String hops = "198.51.100.1, 203.0.113.9";
+                assertThat(login(node, account, "198.51.100.0/24", hops)).contains("Authorization Violation");
+                assertThat(login(node, account, "203.0.113.0/24", hops)).isEqualTo("admitted from 203.0.113.9");
                 assertThat(status(node.port("websocket"), "/", "X-Forwarded-For: unknown"))
                         .isEqualTo(400);
             }

@@ -18,6 +18,7 @@ import io.penstock.broker.TrafficStats;
 import io.penstock.broker.WebSocketOptions;
 import io.penstock.broker.route.ClusterView;
 import io.penstock.broker.route.NodeDescription;
+import io.penstock.broker.route.NodeTls;
 import io.penstock.broker.route.RouteSnapshot;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -277,6 +278,11 @@ public final class BrokerEngine implements Broker {
             if (tls != null && info.tls() && !tls.isPinned(info.peerCertificates())) {
                 connection.close(ClosedReason.TLS_HANDSHAKE_FAILURE);
             }
+        }
+        if (mesh != null) {
+            mesh.connections().stream()
+                    .filter(route -> NodeTls.isUnpinned(route.channel(), options.cluster()))
+                    .forEach(route -> route.close(ClosedReason.TLS_HANDSHAKE_FAILURE, null));
         }
     }
 

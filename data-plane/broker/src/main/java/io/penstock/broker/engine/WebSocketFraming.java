@@ -24,6 +24,9 @@ final class WebSocketFraming extends ChannelDuplexHandler implements WebSocketRe
     private static final int PAYLOADS_PER_MESSAGE = 8;
     private static final long MAX_INFLATED = 64L << 20;
 
+    /** What a client may send compressed before its login is judged, besides one message. */
+    private static final int LOGIN_BYTES = 128 * 1024;
+
     private final ClientConnection connection;
     private final int maxFrame;
     private final WebSocketReader reader;
@@ -96,7 +99,8 @@ final class WebSocketFraming extends ChannelDuplexHandler implements WebSocketRe
     private boolean passInflated(ByteBuf bytes) {
         inflated += bytes.readableBytes();
         long payload = connection.engine.options().maxPayload();
-        if (inflated > Math.min(PAYLOADS_PER_MESSAGE * payload, MAX_INFLATED)) {
+        long most = connection.session.isConnected() ? PAYLOADS_PER_MESSAGE * payload : payload + LOGIN_BYTES;
+        if (inflated > Math.min(most, MAX_INFLATED)) {
             reader.stop();
             connection.close(ClosedReason.MAX_PAYLOAD_EXCEEDED, ErrorText.PAYLOAD);
             return false;

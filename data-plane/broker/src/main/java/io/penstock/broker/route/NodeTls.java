@@ -1,9 +1,13 @@
 package io.penstock.broker.route;
 
+import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
 import io.penstock.broker.TlsOptions;
 import io.penstock.broker.tls.Authorities;
 import io.penstock.broker.tls.TlsEndpoint;
+import java.security.cert.X509Certificate;
+import java.util.Set;
+import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
  * TLS between nodes, for routes and peer links alike: each side shows its certificate, who dials checks that it is for the
@@ -31,6 +35,21 @@ public final class NodeTls {
                     new TlsEndpoint(options, new NodeCertificates(Authorities.of(options.caFile()), cluster)));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("cluster.tls cannot be used: " + e.getMessage(), e);
+        }
+    }
+
+    /** Whether the node on this open connection showed a key that {@code pinned_certs} no longer lists. */
+    public static boolean isUnpinned(Channel channel, ClusterOptions cluster) {
+        SslHandler handler = channel.pipeline().get(SslHandler.class);
+        Set<String> pins = cluster.tls() == null ? Set.of() : cluster.tls().pinnedCertificates();
+        if (pins.isEmpty() || handler == null || !handler.handshakeFuture().isSuccess()) {
+            return false;
+        }
+        try {
+            return !pins.contains(TlsEndpoint.pin(
+                    (X509Certificate) handler.engine().getSession().getPeerCertificates()[0]));
+        } catch (SSLPeerUnverifiedException _) {
+            return true;
         }
     }
 

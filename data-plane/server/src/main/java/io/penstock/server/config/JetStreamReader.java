@@ -207,13 +207,23 @@ final class JetStreamReader extends BlockReader {
         int batchTotal;
         int batchMessages;
         Duration batchTimeout = Duration.ZERO;
-        long bufferedBytes = 128L << 20;
-        int bufferedMessages = 100_000;
-        long requests = 10_000;
+        long bufferedBytes;
+        int bufferedMessages;
+        long requests;
         long infoRequests;
         StoreCipher cipher = StoreCipher.AES;
         String key = "";
         String previousKey = "";
+
+        /** As on nats-server, a bound that is not above 0 stands for the default. */
+        private JetStreamSettings.Queues queues() {
+            long waiting = requests > 0 ? Math.min(requests, Integer.MAX_VALUE) : 10_000;
+            return new JetStreamSettings.Queues(
+                    bufferedBytes > 0 ? bufferedBytes : 128L << 20,
+                    bufferedMessages > 0 ? bufferedMessages : 100_000,
+                    waiting,
+                    infoRequests > 0 ? Math.min(infoRequests, Integer.MAX_VALUE) : waiting);
+        }
 
         JetStreamSettings build(Path directory) {
             return new JetStreamSettings(
@@ -228,8 +238,7 @@ final class JetStreamReader extends BlockReader {
                     new JetStreamSettings.Limits(
                             maxAckPending, maxHaAssets, maxRequestBatch, duplicateWindow, defaultMaxConsumers),
                     new JetStreamSettings.Batches(batchPerStream, batchTotal, batchMessages, batchTimeout),
-                    new JetStreamSettings.Queues(
-                            bufferedBytes, bufferedMessages, requests, infoRequests <= 0 ? requests : infoRequests),
+                    queues(),
                     new JetStreamSettings.Encryption(cipher, key, previousKey));
         }
     }

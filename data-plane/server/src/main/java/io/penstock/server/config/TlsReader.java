@@ -68,7 +68,11 @@ final class TlsReader extends BlockReader {
     static Tls readOfRoutes(ConfigValue value, Problems problems) throws ConfigException {
         TlsReader reader = new TlsReader(problems);
         reader.routes = true;
-        return reader.block(value);
+        Tls read = reader.block(value);
+        if (read.options().connectionRateLimit() > 0) {
+            problems.ignored("connection_rate_limit", value, "it limits the client listener only");
+        }
+        return read;
     }
 
     private Tls block(ConfigValue value) throws ConfigException {

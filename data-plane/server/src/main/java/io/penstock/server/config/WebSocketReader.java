@@ -162,6 +162,9 @@ final class WebSocketReader extends BlockReader {
         TlsReader.Tls read = TlsReader.read(value, problems);
         tls = read.options();
         mapToUser = read.mapToUser();
+        if (read.options().connectionRateLimit() > 0) {
+            problems.ignored("connection_rate_limit", value, "it limits the client listener only");
+        }
     }
 
     /** {@code websocket.authorization}. */
