@@ -53,6 +53,9 @@ public interface Broker extends AutoCloseable {
      */
     void reload(BrokerOptions options);
 
+    /** Changes the cluster's name in {@link #identity}; other nodes hear of it at the next {@link #reload}. */
+    void renameCluster(String name);
+
     /** Closes the listeners, tells clients to go elsewhere, then closes them one by one; done when all are gone. */
     CompletionStage<Void> lameDuck();
 

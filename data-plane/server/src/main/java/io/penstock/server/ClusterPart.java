@@ -162,7 +162,7 @@ final class ClusterPart implements ClusterJoin {
                 options.clusterName(),
                 options.tags(),
                 unique == null ? "" : unique,
-                options.jetStream().limits().maxHaAssets(),
+                () -> maxHaAssets,
                 broker.cluster()::expectedJetStreamNodes,
                 accounts,
                 ClusterSettings.BALANCE_NANOS);

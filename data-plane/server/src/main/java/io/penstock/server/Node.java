@@ -287,6 +287,7 @@ final class Node implements Source {
             throw new ConfigException(null, "the log file " + next.logging().file() + " cannot be written");
         }
         try {
+            broker.renameCluster(next.clusterName());
             broker.reload(traced(next));
             if (changes.auth()) {
                 access.reload(next.auth());
@@ -334,6 +335,7 @@ final class Node implements Source {
     /** After a reload that failed half-way: everything as it was. */
     private void putBack(boolean accounts) {
         try {
+            broker.renameCluster(options.clusterName());
             broker.reload(traced(options));
             if (accounts) {
                 access.reload(options.auth());

@@ -52,7 +52,6 @@ record Reload(List<String> changes, boolean auth) {
             new Fixed("Cluster.Port", options -> clustered(options, ClusterOptions::port)),
             new Fixed("Cluster.PeerListen", options -> clustered(options, ClusterOptions::peerListen)),
             new Fixed("FeatureFlags", ServerOptions::featureFlags),
-            new Fixed("Cluster.Name", ServerOptions::clusterName),
             new Fixed("NoSystemAccount", options -> options.auth().systemAccountDisabled()));
 
     private static Object clustered(ServerOptions options, Function<ClusterOptions, Object> value) {
@@ -76,6 +75,9 @@ record Reload(List<String> changes, boolean auth) {
                 withoutTls(old.broker().webSocket()),
                 withoutTls(next.broker().webSocket()));
         requireTrustKept(old.auth(), next.auth());
+        if (isBoundToClusterName(old) || isBoundToClusterName(next)) {
+            requireSame("Cluster.Name", old.clusterName(), next.clusterName());
+        }
         if (next.jetStream() != null) {
             requireSame("JetStreamDomain", domain, next.jetStream().domain());
         }
@@ -89,12 +91,24 @@ record Reload(List<String> changes, boolean auth) {
         logging(old.logging(), next.logging(), changes);
         limits(old.broker(), next.broker(), changes);
         cluster(old.broker().cluster(), next.broker().cluster(), changes);
+        changed("cluster name", old.clusterName(), next.clusterName(), changes);
         files(old, next, changes);
         jetStream(old.jetStream(), next.jetStream(), changes);
         boolean auth = auth(old.auth(), next.auth(), changes);
-        // The resolver's folder may have changed, and the global account has JetStream when the server has.
-        boolean again = next.auth().operator() != null || (old.jetStream() == null) != (next.jetStream() == null);
+        // Accounts also depend on the resolver's folder, on whether the server has JetStream, and on the cluster's
+        // name.
+        boolean again = next.auth().operator() != null
+                || (old.jetStream() == null) != (next.jetStream() == null)
+                || !Objects.equals(old.clusterName(), next.clusterName());
         return new Reload(List.copyOf(changes), auth || again);
+    }
+
+    /** JetStream's metadata, the mappings of account JWTs and imports keep the name that the server started with. */
+    private static boolean isBoundToClusterName(ServerOptions options) {
+        return options.jetStream() != null
+                || options.auth().operator() != null
+                || options.auth().accounts().stream()
+                        .anyMatch(account -> !account.imports().isEmpty());
     }
 
     private static void requireSame(String name, Object old, Object next) throws ConfigException {

@@ -70,6 +70,7 @@ class ReloadTest {
                 "jetstream { store_dir: /a }|jetstream { store_dir: /b }|jetstream storage directory",
                 "jetstream { max_mem: 2M }|jetstream { max_mem: 1M }|decreasing jetstream max memory and store",
                 "jetstream { max_mem: 2M }|jetstream { }|jetstream dynamic max memory and store",
+                "jetstream {}; cluster { name: a }|jetstream {}; cluster { name: b }|Cluster.Name: old=a, new=b",
                 "jetstream { }|jetstream { key: secret }|JetStreamKey",
                 "port: 1|port: 1; jetstream { domain: a }|JetStreamDomain: old=, new=a",
                 "accounts { S {} }|accounts { S {} }; system_account: S|SystemAccount: old=$SYS, new=S",

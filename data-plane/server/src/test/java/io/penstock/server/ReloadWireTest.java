@@ -2,10 +2,17 @@ package io.penstock.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -38,11 +45,12 @@ class ReloadWireTest {
     void raisesStorageLimitsAndChangesOthers(TestingProgram program) throws Exception {
         String file = "{\"name\":\"F\",\"max_bytes\":20000000}";
         String memory = "{\"name\":\"M\",\"max_bytes\":20000000,\"storage\":\"memory\"}";
+        // nats-server does not start with this line unless the file has that account; the reload takes it away.
+        String system = program == TestingProgram.OURS ? "system_account: \"$SYS\"" : "";
         String login = ",\"user\":\"u\",\"pass\":\"p\"";
         String raised = jetStream("max_mem: 100MB, max_file: 100MB, limits { max_ack_pending: 10 }")
                 + "authorization { user: u, password: p, timeout: 60 }\n";
-        try (TestingNode node =
-                program.start(directory, jetStream("max_mem: 10MB, max_file: 10MB") + "system_account: \"$SYS\"")) {
+        try (TestingNode node = program.start(directory, jetStream("max_mem: 10MB, max_file: 10MB") + system)) {
             assertThat(request(node, "", CREATE + "F", file)).contains("10047");
             assertThat(request(node, "", CREATE + "M", memory)).contains("10028");
 
@@ -88,7 +96,7 @@ class ReloadWireTest {
     }
 
     @Test
-    void turnsJetStreamOnInACluster() throws Exception {
+    void turnsJetStreamOnInAClusterAndLimitsIt() throws Exception {
         String member =
                 "server_name: %s\nhttp: \"127.0.0.1:-1\"\ncluster { name: c, listen: \"127.0.0.1:-1\", routes: [%s] }\n";
         Path first = directory.resolve("one");
@@ -110,6 +118,36 @@ class ReloadWireTest {
                         .untilAsserted(
                                 () -> assertThat(two.get("healthz").body()).contains("\"ok\""));
                 awaitAnswer(two, CREATE + "S", "{\"name\":\"S\",\"num_replicas\":2}", "\"created\"");
+
+                String limited = store.replace(" }", ", limits { max_ha_assets: 1 } }");
+                TestingProgram.reload(one, first, member.formatted("one", back) + limited.formatted(first));
+                TestingProgram.reload(two, second, member.formatted("two", route) + limited.formatted(second));
+                AtomicInteger streams = new AtomicInteger();
+                Awaitility.await().atMost(Duration.ofSeconds(90)).untilAsserted(() -> {
+                    String name = "T" + streams.incrementAndGet();
+                    assertThat(request(two, "", CREATE + name, "{\"name\":\"" + name + "\",\"num_replicas\":2}"))
+                            .contains("10005");
+                });
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void renamesTheCluster(TestingProgram program) throws Exception {
+        String cluster = "cluster { name: %s, listen: \"127.0.0.1:-1\" }";
+        try (TestingNode node = program.start(directory, cluster.formatted("old"))) {
+            assertThat(TestingProgram.reload(node, directory, cluster.formatted("new")))
+                    .contains(RELOADED);
+
+            for (String listener : List.of("nats", "cluster")) {
+                try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.port(listener))) {
+                    socket.setSoTimeout(90_000);
+                    assertThat(new BufferedReader(
+                                            new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8))
+                                    .readLine())
+                            .contains("\"cluster\":\"new\"");
+                }
             }
         }
     }

@@ -54,7 +54,7 @@ public final class BrokerEngine implements Broker {
     private static final long CLOSE_SECONDS = 5;
     private static final Duration TELL_AFTER = Duration.ofMillis(20);
 
-    private final ServerIdentity identity;
+    private volatile ServerIdentity identity;
     private final Vertx vertx;
     private final Lanes lanes;
     private final LocalRegistry registry;
@@ -249,6 +249,13 @@ public final class BrokerEngine implements Broker {
                 connections.values().forEach(one -> one.onLoop(() -> one.session.urlsChanged(ldm)));
             });
         }
+    }
+
+    @Override
+    public void renameCluster(String name) {
+        ServerIdentity old = identity;
+        identity = new ServerIdentity(
+                old.id(), old.name(), old.version(), name, old.domain(), old.xkey(), old.productVersion());
     }
 
     @Override
