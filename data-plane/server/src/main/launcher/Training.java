@@ -43,7 +43,6 @@ public final class Training {
         try {
             train(arguments);
         } catch (IOException e) {
-            e.printStackTrace();
             // The last line of the log is shown to the user.
             System.err.println(e);
             System.exit(1);
