@@ -37,8 +37,8 @@ class FastBatchTest {
     void storesNothingBehindARefusalAlsoWhenTheLogIsReplayed() {
         node.start().createStream("S", ALLOWED);
         for (int i = 1; i <= 20; i++) {
-            String expected = i == 13 ? "other" : "S";
-            node.send("S", reply("b", i, i == 1 ? 0 : 1), "m" + i, "Nats-Expected-Stream", expected);
+            String expected = i == 13 ? "None" : Integer.toString(i - 1);
+            node.send("S", reply("b", i, i == 1 ? 0 : 1), "m" + i, "Nats-Expected-Last-Sequence", expected);
         }
         node.loop.runAll();
         assertThat(node.stream("S").waiting()).isZero();
