@@ -10,6 +10,7 @@ import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
 import io.penstock.controlplane.accountservice.AccountService;
 import io.penstock.controlplane.accountservice.AccountService.ManagementCredential;
+import io.penstock.controlplane.broker.Broker.Node;
 import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.Ids;
 import io.penstock.controlplane.web.ProblemException;
@@ -57,8 +58,6 @@ public class NatsBroker implements Broker {
     private static final int PINGS_UNANSWERED = 3;
     private static final Duration FIRST_NODE = Duration.ofMillis(700);
     private static final Duration NEXT_NODE = Duration.ofMillis(100);
-    /** The broker hides requests with a reply subject of this prefix, and their answers, from the tenant's clients. */
-    private static final String INBOX = "_INBOX._penstock.";
 
     private static final int NOBODY_ATTEMPTS = 10;
     private static final Duration NOBODY_GAP = Duration.ofMillis(200);
@@ -74,6 +73,12 @@ public class NatsBroker implements Broker {
 
     @ConfigProperty(name = "penstock.broker.urls")
     List<String> urls;
+
+    /**
+     * The broker hides requests with a reply subject of this prefix, and their answers, from the tenant's clients. It refuses the
+     * prefix from any but a management connection.
+     */
+    String inboxPrefix = "_INBOX._penstock.";
 
     private final Map<String, Lane> lanes = new ConcurrentHashMap<>();
     private final ObjectMapper json = new ObjectMapper();
@@ -314,7 +319,7 @@ public class NatsBroker implements Broker {
                 .maxPingsOut(PINGS_UNANSWERED)
                 .noReconnect()
                 .noEcho()
-                .inboxPrefix(INBOX)
+                .inboxPrefix(inboxPrefix)
                 .supportUTF8Subjects()
                 .errorListener(new QuietErrors())
                 .build();

@@ -64,6 +64,8 @@ class NatsBrokerTest {
         broker.ids = new Ids(broker.clock);
         broker.accountService = new TestingAccountService();
         broker.urls = List.of(url);
+        // A node without accounts has no management connections.
+        broker.inboxPrefix = "_INBOX.";
         return broker;
     }
 }
