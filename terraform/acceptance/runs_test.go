@@ -98,6 +98,29 @@ func (f *folder) mustRun(args ...string) string {
 	return out
 }
 
+// resources gives the values of everything in the state, by address.
+func (f *folder) resources() map[string]map[string]any {
+	f.t.Helper()
+	var shown struct {
+		Values struct {
+			Root struct {
+				Resources []struct {
+					Address string         `json:"address"`
+					Values  map[string]any `json:"values"`
+				} `json:"resources"`
+			} `json:"root_module"`
+		} `json:"values"`
+	}
+	if err := json.Unmarshal([]byte(f.mustRun("show", "-json")), &shown); err != nil {
+		f.t.Fatal(err)
+	}
+	out := map[string]map[string]any{}
+	for _, each := range shown.Values.Root.Resources {
+		out[each.Address] = each.Values
+	}
+	return out
+}
+
 func (f *folder) destroyLater() {
 	f.t.Cleanup(func() { f.run("destroy", "-auto-approve", "-no-color") })
 }

@@ -62,8 +62,8 @@ var APIToken = &engine.Kind{
 		slug("Name, unique in the service account"),
 		{Name: "service_account", Field: "owner_id", Type: kind.String, Mode: kind.Required, Change: kind.Replaced, Check: check.ID("sa"), Doc: "Id of the service account"},
 		{Name: "scopes", Type: kind.Set, Mode: kind.Required, Doc: "What the token may do of what its owner may: permissions such as `streams:write`, `*:read` for all reading, `*` for everything"},
-		{Name: "projects", Field: "project_ids", Type: kind.Set, Mode: kind.Follow, Check: check.ID("proj"), Doc: "Only what lies in these projects; empty: no limit"},
-		{Name: "cidrs", Type: kind.Set, Mode: kind.Follow, Check: check.CIDR, Doc: "Addresses it may come from; empty: any"},
+		{Name: "projects", Field: "project_ids", Type: kind.Set, Mode: kind.Follow, Restricts: true, Check: check.ID("proj"), Doc: "Only what lies in these projects; empty: no limit"},
+		{Name: "cidrs", Type: kind.Set, Mode: kind.Follow, Restricts: true, Check: check.CIDR, Doc: "Addresses it may come from; empty: any"},
 		{Name: "expires_in", Type: kind.Duration, Mode: kind.Optional, Local: true, Min: 60_000_000_000, Max: 8784 * 3_600_000_000_000, Doc: "Life of the token, from its creation or rotation; the server's default is 2160h. Another one rotates"},
 		{Name: "disabled", Type: kind.Bool, Mode: kind.Follow, UpdateOnly: true, Doc: "While true it is refused"},
 		{Name: "prefix", Type: kind.String, Mode: kind.Computed, Doc: "First characters of the secret, to recognise it by"},
@@ -167,7 +167,7 @@ func validateToken(config kind.Values) []engine.Fault {
 }
 
 func planToken(_ context.Context, env *engine.Env, step *engine.PlanStep) error {
-	stored := step.Plan["store_in_state"] == true
+	stored := mayStore(step.Plan)
 	if stored {
 		step.Warnings = append(step.Warnings, "store_in_state keeps a secret in the state: everybody who can read the state can use it.")
 	} else if step.State == nil {
@@ -182,6 +182,9 @@ func planToken(_ context.Context, env *engine.Env, step *engine.PlanStep) error 
 			open(step, "prefix", "expires_at", "rotated_at", "secret", "state", "updated_at")
 			step.Warnings = append(step.Warnings, "The token is rotated: "+why+".")
 		}
+	}
+	if kind.IsUnknown(step.Plan["store_in_state"]) {
+		open(step, "secret")
 	}
 	if !stored {
 		step.Plan["secret"] = nil

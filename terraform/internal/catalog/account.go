@@ -22,10 +22,11 @@ var Account = &engine.Kind{
 	Shape:    flattenSync,
 	Validate: validateAccount,
 	Plan:     planAccount,
+	Amend:    amendAccount,
 	Attrs: append(append([]kind.Attr{
 		id("`acct_…`"),
 		slug("Name, unique in the project"),
-		{Name: "project", Field: "project_id", Type: kind.String, Mode: kind.Follow, Change: kind.Refused, Doc: "Id of the project; default: the provider's",
+		{Name: "project", Field: "project_id", Type: kind.String, Mode: kind.Follow, Unset: kind.Kept, Change: kind.Refused, Doc: "Id of the project; default: the provider's",
 			Remedy: "Add another account in the other project and move clients and data to it."},
 		limits(),
 		permissions("default_permissions", "What users may do whose group says nothing"),
@@ -38,7 +39,7 @@ var Account = &engine.Kind{
 }
 
 func limits() kind.Attr {
-	return kind.Attr{Name: "limits", Type: kind.Object, Mode: kind.Follow, Doc: "Limits; -1 is unlimited. One below what is in use is refused at plan time", Attrs: []kind.Attr{
+	return kind.Attr{Name: "limits", Type: kind.Object, Mode: kind.Follow, Unset: kind.ByMember, Doc: "Limits; -1 is unlimited. One below what is in use is refused at plan time", Attrs: serverDefaults(
 		number("connections", "Client connections at a time"),
 		number("leaf_nodes", "Leaf node connections at a time"),
 		number("subscriptions", "Subscriptions at a time"),
@@ -47,17 +48,17 @@ func limits() kind.Attr {
 		number("exports", "Exports to other accounts"),
 		boolean("wildcard_exports", "Whether exports may have wildcards"),
 		boolean("bearer_tokens_allowed", "Whether JWTs may be used without a key"),
-		{Name: "jetstream", Type: kind.Object, Mode: kind.Follow, Doc: "Limits of all streams together; excludes `tiers`", Attrs: jetStreamLimits()},
-		{Name: "tiers", Type: kind.Object, Mode: kind.Follow, Doc: "Limits by number of replicas; excludes `jetstream`", Attrs: []kind.Attr{
+		kind.Attr{Name: "jetstream", Type: kind.Object, Mode: kind.Follow, Unset: kind.ByMember, ExcludedBy: "tiers", Doc: "Limits of all streams together; excludes `tiers`", Attrs: jetStreamLimits()},
+		kind.Attr{Name: "tiers", Type: kind.Object, Mode: kind.Follow, ExcludedBy: "jetstream", Exact: true, Doc: "Limits by number of replicas; excludes `jetstream`", Attrs: []kind.Attr{
 			{Name: "r1", Field: "R1", Type: kind.Object, Mode: kind.Follow, Doc: "Streams with one replica", Attrs: jetStreamLimits()},
 			{Name: "r3", Field: "R3", Type: kind.Object, Mode: kind.Follow, Doc: "Streams with three replicas", Attrs: jetStreamLimits()},
 			{Name: "r5", Field: "R5", Type: kind.Object, Mode: kind.Follow, Doc: "Streams with five replicas", Attrs: jetStreamLimits()},
 		}},
-	}}
+	)}
 }
 
 func jetStreamLimits() []kind.Attr {
-	return []kind.Attr{
+	return serverDefaults(
 		sizeOf("memory", "memory_bytes", "Memory of streams"),
 		sizeOf("storage", "storage_bytes", "Disk of streams"),
 		number("streams", "Number of streams"),
@@ -66,11 +67,11 @@ func jetStreamLimits() []kind.Attr {
 		sizeOf("memory_max_stream", "memory_max_stream_bytes", "Largest stream in memory"),
 		sizeOf("storage_max_stream", "storage_max_stream_bytes", "Largest stream on disk"),
 		boolean("max_bytes_required", "Whether streams have to set `max_bytes`"),
-	}
+	)
 }
 
 func permissions(name, doc string) kind.Attr {
-	return kind.Attr{Name: name, Type: kind.Object, Mode: kind.Follow, Doc: doc, Attrs: []kind.Attr{
+	return kind.Attr{Name: name, Type: kind.Object, Mode: kind.Follow, Unset: kind.ByMember, Doc: doc, Attrs: []kind.Attr{
 		allowDeny("publish", "Subjects to publish to"),
 		allowDeny("subscribe", "Subjects to subscribe to"),
 		responses(),
@@ -78,14 +79,14 @@ func permissions(name, doc string) kind.Attr {
 }
 
 func allowDeny(name, doc string) kind.Attr {
-	return kind.Attr{Name: name, Type: kind.Object, Mode: kind.Follow, Doc: doc, Attrs: []kind.Attr{
-		subjects("allow", "Allowed; an empty list allows everything that is not denied"),
-		subjects("deny", "Denied, whatever is allowed"),
+	return kind.Attr{Name: name, Type: kind.Object, Mode: kind.Follow, Unset: kind.ByMember, Doc: doc, Attrs: []kind.Attr{
+		restricts(subjects("allow", "Allowed; an empty list allows everything that is not denied")),
+		restricts(subjects("deny", "Denied, whatever is allowed")),
 	}}
 }
 
 func responses() kind.Attr {
-	return kind.Attr{Name: "responses", Type: kind.Object, Mode: kind.Follow, Doc: "Leave to answer requests on their reply subjects", Attrs: []kind.Attr{
+	return kind.Attr{Name: "responses", Type: kind.Object, Mode: kind.Follow, Grants: true, Doc: "Leave to answer requests on their reply subjects", Attrs: []kind.Attr{
 		{Name: "max", Type: kind.Int, Mode: kind.Required, Doc: "Answers to one request; -1 is unlimited"},
 		{Name: "ttl", Type: kind.Duration, Mode: kind.Required, Signed: true, Doc: "How long after the request"},
 	}}

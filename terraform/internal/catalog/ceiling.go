@@ -12,6 +12,7 @@ import (
 
 // planAccount tells the plans of what lies in the account which limits it will have.
 func planAccount(_ context.Context, env *engine.Env, step *engine.PlanStep) error {
+	keepOneStreamLimit(step)
 	id, ok := step.Plan["id"].(string)
 	if !ok || step.State == nil || env.Ready() != nil {
 		return nil
@@ -21,6 +22,19 @@ func planAccount(_ context.Context, env *engine.Env, step *engine.PlanStep) erro
 		env.Note("limits of "+id, planned)
 	}
 	return nil
+}
+
+// keepOneStreamLimit plans the default `jetstream` limits where the last tier is taken back: an account has one or the other.
+func keepOneStreamLimit(step *engine.PlanStep) {
+	planned, _ := step.Plan["limits"].(kind.Values)
+	if !changes(step, "limits") || planned == nil || planned["tiers"] != nil || planned["jetstream"] != nil {
+		return
+	}
+	defaults := kind.Values{}
+	for _, a := range jetStreamLimits() {
+		defaults[a.Name] = kind.Unknown
+	}
+	planned["jetstream"] = defaults
 }
 
 // underCeiling refuses in the plan what the account's limits would refuse in the apply. An account whose limits are raised by the

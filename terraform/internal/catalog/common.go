@@ -6,6 +6,7 @@ import (
 
 	"github.com/penstock/terraform-provider-penstock/internal/api"
 	"github.com/penstock/terraform-provider-penstock/internal/check"
+	"github.com/penstock/terraform-provider-penstock/internal/engine"
 	"github.com/penstock/terraform-provider-penstock/internal/kind"
 )
 
@@ -71,7 +72,7 @@ func at(object map[string]any, names ...string) any {
 }
 
 func protection(what string) kind.Attr {
-	return kind.Attr{Name: "deletion_protection", Type: kind.Bool, Mode: kind.Follow,
+	return kind.Attr{Name: "deletion_protection", Type: kind.Bool, Mode: kind.Follow, Unset: kind.ByServer,
 		Doc: "While true " + what + " cannot be destroyed: set it to false and apply first. In a production project the server's default is true"}
 }
 
@@ -81,7 +82,7 @@ func destructive(what string) kind.Attr {
 }
 
 func organization() kind.Attr {
-	return kind.Attr{Name: "organization", Field: "organization_id", Type: kind.String, Mode: kind.Follow, Change: kind.Refused,
+	return kind.Attr{Name: "organization", Field: "organization_id", Type: kind.String, Mode: kind.Follow, Unset: kind.Kept, Change: kind.Refused,
 		Remedy: "Make another one in the other organisation.", Doc: "Id of the organisation; default: the provider's"}
 }
 
@@ -99,7 +100,7 @@ func metadata() kind.Attr {
 }
 
 func description() kind.Attr {
-	return kind.Attr{Name: "description", Type: kind.String, Mode: kind.Follow, Doc: "Free text"}
+	return kind.Attr{Name: "description", Type: kind.String, Mode: kind.Follow, Unset: "", Doc: "Free text"}
 }
 
 func number(name, doc string) kind.Attr {
@@ -148,6 +149,43 @@ func textOf(values kind.Values, name string) string {
 func refused(a kind.Attr, remedy string) kind.Attr {
 	a.Change, a.Remedy = kind.Refused, remedy
 	return a
+}
+
+// unlimited is the Unset of a count that has no limit by default, unlimitedSize that of a size.
+const (
+	unlimited     = int64(-1)
+	unlimitedSize = "-1"
+)
+
+func unset(a kind.Attr, value any) kind.Attr {
+	a.Unset = value
+	return a
+}
+
+// serverDefaults lets the server choose the value of each attribute whose line is deleted.
+func serverDefaults(attrs ...kind.Attr) []kind.Attr {
+	for i := range attrs {
+		if attrs[i].Unset == nil && attrs[i].Type != kind.Object {
+			attrs[i].Unset = kind.ByServer
+		}
+	}
+	return attrs
+}
+
+func restricts(a kind.Attr) kind.Attr {
+	a.Restricts = true
+	return a
+}
+
+func removes(a kind.Attr) kind.Attr {
+	a.Removes = true
+	return a
+}
+
+// changes tells whether the plan of an existing object changes an attribute.
+func changes(step *engine.PlanStep, name string) bool {
+	a, ok := kind.Find(step.Kind.Attrs, name)
+	return ok && step.State != nil && !kind.Same(a, step.State[name], step.Plan[name])
 }
 
 // tidy drops what the broker adds to metadata for itself.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/penstock/terraform-provider-penstock/internal/api"
 	"github.com/penstock/terraform-provider-penstock/internal/check"
 	"github.com/penstock/terraform-provider-penstock/internal/engine"
 	"github.com/penstock/terraform-provider-penstock/internal/kind"
@@ -37,24 +38,24 @@ var Consumer = &engine.Kind{
 		{Name: "stream", Field: "stream_name", Type: kind.String, Mode: kind.Required, Change: kind.Refused, Remedy: copyConsumer, Check: check.StreamName, Doc: "Name of the stream"},
 		{Name: "name", Type: kind.String, Mode: kind.Required, Change: kind.Refused, Remedy: copyConsumer, Check: check.StreamName, Doc: "Name, unique in the stream"},
 		description(),
-		refused(oneOf("deliver_policy", "Where it starts", "all", "last", "new", "by_start_sequence", "by_start_time", "last_per_subject"), copyConsumer),
+		refused(unset(oneOf("deliver_policy", "Where it starts", "all", "last", "new", "by_start_sequence", "by_start_time", "last_per_subject"), "all"), copyConsumer),
 		refused(kind.Attr{Name: "opt_start_seq", Type: kind.Sequence, Mode: kind.Follow, Doc: "Where it starts with `deliver_policy = \"by_start_sequence\"`"}, copyConsumer),
 		refused(kind.Attr{Name: "opt_start_time", Type: kind.Time, Mode: kind.Follow, Doc: "Where it starts with `deliver_policy = \"by_start_time\"`"}, copyConsumer),
-		refused(oneOf("ack_policy", "What is acknowledged: each message, all up to one, or none", "explicit", "all", "none", "flow_control"), copyConsumer),
-		duration("ack_wait", "How long it waits for an acknowledgement before it delivers again; with `backoff` the first of its times is used instead"),
-		number("max_deliver", "Deliveries of one message; -1 is unlimited"),
+		refused(unset(oneOf("ack_policy", "What is acknowledged: each message, all up to one, or none", "explicit", "all", "none", "flow_control"), "explicit"), copyConsumer),
+		unset(duration("ack_wait", "How long it waits for an acknowledgement before it delivers again; with `backoff` the first of its times is used instead"), kind.ByServer),
+		unset(number("max_deliver", "Deliveries of one message; -1 is unlimited"), unlimited),
 		{Name: "backoff", Type: kind.DurationList, Mode: kind.Follow, Doc: "Waits before the 2nd, 3rd … delivery; **its first value takes the place of ack_wait**; at most max_deliver of them"},
-		{Name: "filter_subject", Type: kind.String, Mode: kind.Follow, Check: check.Subject, Doc: "Only messages of these subjects; excludes filter_subjects"},
-		subjects("filter_subjects", "Only messages of these subjects; they may not overlap"),
-		refused(oneOf("replay_policy", "As fast as possible, or in the rhythm in which they came", "instant", "original"), copyConsumer),
+		{Name: "filter_subject", Type: kind.String, Mode: kind.Follow, ExcludedBy: "filter_subjects", Check: check.Filter, Doc: "Only messages of these subjects. Setting it clears `filter_subjects`; `\"\"` is no filter"},
+		{Name: "filter_subjects", Type: kind.Set, Mode: kind.Follow, ExcludedBy: "filter_subject", Check: check.Subject, Doc: "Only messages of these subjects; they may not overlap. Setting it clears `filter_subject`; `[]` is no filter"},
+		refused(unset(oneOf("replay_policy", "As fast as possible, or in the rhythm in which they came", "instant", "original"), "instant"), copyConsumer),
 		text("sample_freq", "Share of acknowledgements that are reported, such as `\"100%\"`"),
-		number("max_ack_pending", "Messages that may wait for an acknowledgement; -1 is unlimited"),
-		refused(number("max_waiting", "Pull requests that may wait; pull only"), copyConsumer),
+		unset(number("max_ack_pending", "Messages that may wait for an acknowledgement; -1 is unlimited"), kind.ByServer),
+		refused(unset(number("max_waiting", "Pull requests that may wait; pull only"), int64(512)), copyConsumer),
 		number("max_batch", "Largest batch of a pull request; pull only"),
 		duration("max_expires", "Longest time of a pull request; pull only"),
 		size("max_bytes", "Largest size of a pull request; pull only"),
-		duration("inactive_threshold", "How long it lives unused"),
-		{Name: "num_replicas", Type: kind.Int, Mode: kind.Follow, Min: 0, Max: 5, Doc: "Copies; 0 is as many as the stream has"},
+		unset(duration("inactive_threshold", "How long it lives unused"), kind.ByServer),
+		{Name: "num_replicas", Type: kind.Int, Mode: kind.Follow, Unset: int64(0), Min: 0, Max: 5, Doc: "Copies; 0 is as many as the stream has"},
 		refused(boolean("mem_storage", "Its state is kept in memory"), copyConsumer),
 		boolean("headers_only", "Without payloads"),
 		{Name: "deliver_subject", Type: kind.String, Mode: kind.Follow, Check: check.Subject, Doc: "Where messages are pushed; makes it a push consumer. A pull consumer does not become one"},
@@ -64,7 +65,7 @@ var Consumer = &engine.Kind{
 		number("rate_limit_bps", "Bits per second; push only"),
 		{Name: "priority_groups", Type: kind.List, Mode: kind.Follow, Doc: "Names of groups of pulling clients; pull only"},
 		oneOf("priority_policy", "How groups share; pull only", "none", "overflow", "pinned_client", "prioritized"),
-		duration("priority_timeout", "How long a pinned client may be silent"),
+		unset(duration("priority_timeout", "How long a pinned client may be silent"), kind.ByServer),
 		{Name: "pause_until", Type: kind.Time, Mode: kind.Follow, Doc: "Deliver nothing until then. The actions pause and resume are for what no configuration should hold"},
 		metadata(),
 		{Name: "on_immutable_change", Type: kind.String, Mode: kind.Follow, Local: true, Default: "error", OneOf: []string{"error", "recreate", "reset"},
@@ -80,11 +81,41 @@ func planConsumer(ctx context.Context, env *engine.Env, step *engine.PlanStep) e
 			step.Warnings = append(step.Warnings, fmt.Sprintf("ack_wait %s has no effect: the first time of backoff, %s, takes its place. Set both alike, or leave ack_wait out.", step.Config["ack_wait"], first(list)))
 		}
 	}
+	// The server derives these two from other settings.
+	if changes(step, "backoff") && step.Config["ack_wait"] == nil {
+		open(step, "ack_wait")
+	}
+	if changes(step, "priority_policy") && step.Config["priority_timeout"] == nil {
+		open(step, "priority_timeout")
+	}
+	if err := keepThreshold(ctx, env, step); err != nil {
+		return err
+	}
 	if step.State != nil && step.Kind.MadeAnew(step.State, step.Plan) {
 		step.Plan["created_at"] = kind.Unknown
 		step.Warnings = append(step.Warnings, "The consumer is deleted and made anew under its name, since on_immutable_change is \"reset\". "+startsAt(step.Kind, step.State, step.Plan))
 	}
 	return underCeiling(ctx, env, step)
+}
+
+// keepThreshold keeps inactive_threshold on a consumer that is not durable. Without it the broker would use its default of five
+// seconds and delete the consumer.
+func keepThreshold(ctx context.Context, env *engine.Env, step *engine.PlanStep) error {
+	const name = "inactive_threshold"
+	if !changes(step, name) || step.Config[name] != nil || step.Kind.MadeAnew(step.State, step.Plan) {
+		return nil
+	}
+	if err := env.Ready(); err != nil {
+		return err
+	}
+	consumer, err := read(ctx, env, step.Kind.Item, step.State)
+	if err != nil || api.Text(consumer, "durable_name") != "" {
+		return err
+	}
+	step.Plan[name] = step.State[name]
+	step.Warnings = append(step.Warnings, fmt.Sprintf("`inactive_threshold` of %v is no longer in the configuration, but stays %v: a consumer that was made "+
+		"with it cannot become durable. Replace the consumer (terraform apply -replace) to get a durable one.", step.State["name"], step.State[name]))
+	return nil
 }
 
 func first(list []any) string {
@@ -115,7 +146,7 @@ func validateConsumer(config kind.Values) []engine.Fault {
 			fault("max_ack_pending", "With ack_policy = \"none\" nothing waits for an acknowledgement.")
 		}
 	}
-	if known(config, "filter_subject") && known(config, "filter_subjects") {
+	if filters, _ := config["filter_subjects"].([]any); textOf(config, "filter_subject") != "" && len(filters) > 0 {
 		fault("filter_subject", "Set filter_subject or filter_subjects, not both.")
 	}
 	faults = append(faults, validateStart(config)...)

@@ -37,7 +37,7 @@ var Credential = &engine.Kind{
 	Attrs: append([]kind.Attr{
 		id("`iss_…`; a rotation gives a new one"),
 		{Name: "user", Field: "user_id", Type: kind.String, Mode: kind.Required, Change: kind.Replaced, Check: check.ID("usr"), Doc: "Id of the user"},
-		{Name: "public_key", Field: "user_public_key", Type: kind.String, Mode: kind.Follow, Check: check.UserKey, Doc: "Public user nkey (`U…`) whose seed stays with you. Left out: the server makes a key, and its seed is only in `creds`. Another key rotates"},
+		{Name: "public_key", Field: "user_public_key", Type: kind.String, Mode: kind.Follow, Unset: kind.Kept, Check: check.UserKey, Doc: "Public user nkey (`U…`) whose seed stays with you. Left out: the server makes a key, and its seed is only in `creds`. Another key rotates"},
 		{Name: "ttl", Type: kind.Duration, Mode: kind.Optional, Local: true, Min: 60_000_000_000, Max: 8760 * 3_600_000_000_000, Doc: "Life of the JWT; default: the user's jwt_ttl. Another one rotates"},
 		{Name: "revoke_on_destroy", Type: kind.Bool, Mode: kind.Follow, Local: true, Default: true, Doc: "Whether destroying it makes the JWT void"},
 		{Name: "account", Field: "account_id", Type: kind.String, Mode: kind.Computed, Doc: "Id of the account"},
@@ -59,7 +59,7 @@ func validateCredential(config kind.Values) []engine.Fault {
 }
 
 func planCredential(_ context.Context, env *engine.Env, step *engine.PlanStep) error {
-	stored := step.Plan["store_in_state"] == true
+	stored := mayStore(step.Plan)
 	if stored {
 		step.Warnings = append(step.Warnings, "store_in_state keeps a secret in the state: everybody who can read the state can connect with it.")
 	}
@@ -71,6 +71,9 @@ func planCredential(_ context.Context, env *engine.Env, step *engine.PlanStep) e
 			}
 			step.Warnings = append(step.Warnings, "The credential is rotated: "+why+".")
 		}
+	}
+	if kind.IsUnknown(step.Plan["store_in_state"]) {
+		open(step, "creds", "jwt")
 	}
 	if !stored || step.Config["public_key"] != nil {
 		step.Plan["creds"] = nil

@@ -38,8 +38,8 @@ var KvEntry = &engine.Kind{
 	Attrs: []kind.Attr{
 		{Name: "id", Type: kind.String, Mode: kind.Computed, Doc: "`<account id>/<bucket>/<key>`"},
 		account(kind.Replaced, "entry"),
-		{Name: "bucket", Type: kind.String, Mode: kind.Required, Change: kind.Replaced, Check: check.StreamName, Doc: "Name of the bucket"},
-		{Name: "key", Type: kind.String, Mode: kind.Required, Change: kind.Replaced, Check: check.KvKey, Doc: "The key"},
+		{Name: "bucket", Type: kind.String, Mode: kind.Required, Change: kind.Replaced, Check: check.BucketName, Doc: "Name of the bucket"},
+		{Name: "key", Type: kind.String, Mode: kind.Required, Change: kind.Replaced, Check: check.LiteralSubject, Doc: "The key. A new one may have letters, digits, `-/_=` and `.` between them; an existing one is whatever a client made"},
 		{Name: "value", Type: kind.String, Mode: kind.Optional, Doc: "The value as text, or `base64:` and what is no text; it is kept in the state. Excludes value_wo"},
 		{Name: "value_wo", Field: "value", Type: kind.String, Mode: kind.Optional, WriteOnly: true, Sensitive: true, Doc: "The value as text, never kept in plan or state (Terraform 1.11). Drift of it does not show"},
 		{Name: "value_wo_version", Type: kind.Int, Mode: kind.Optional, Local: true, Doc: "Raise it to write value_wo again"},
@@ -66,6 +66,11 @@ func validateEntry(config kind.Values) []engine.Fault {
 }
 
 func planEntry(_ context.Context, _ *engine.Env, step *engine.PlanStep) error {
+	if key := textOf(step.Plan, "key"); step.State == nil && key != "" && step.Plan["on_conflict"] == "error" {
+		if fault := check.KvKey.Fault(key); fault != "" {
+			return fmt.Errorf("the new key %s To manage an existing key of that name, import it", fault)
+		}
+	}
 	// A value that lies in the state must leave it when it becomes write-only.
 	if step.Config["value_wo"] != nil {
 		step.Plan["value"] = nil

@@ -34,19 +34,28 @@ func dueFor(step *engine.PlanStep, now time.Time, since, secret string, also ...
 	if state["state"] == "expired" {
 		return "it has expired"
 	}
+	// Terraform does not allow a rotation that the plan did not show, so one that is possible is planned.
+	if kind.IsUnknown(plan["rotate_after"]) {
+		return "rotate_after is not known until the apply and may have passed"
+	}
 	made, errMade := time.Parse(time.RFC3339, textOf(state, since))
 	after, errAfter := quantity.ParseDuration(textOf(plan, "rotate_after"))
 	if errMade == nil && errAfter == nil && !now.Before(made.Add(time.Duration(after))) {
 		return fmt.Sprintf("it is older than rotate_after %s", plan["rotate_after"])
 	}
 	// Last, since a credential of one's own key has nothing to keep, and must hear the other reasons.
-	if plan["store_in_state"] == true && state[secret] == nil {
+	if mayStore(plan) && state[secret] == nil {
 		return storedReason
 	}
 	return ""
 }
 
-// open makes attributes unknown that a rotation fills anew.
+// mayStore tells whether store_in_state is true or may turn out to be.
+func mayStore(plan kind.Values) bool {
+	return plan["store_in_state"] == true || kind.IsUnknown(plan["store_in_state"])
+}
+
+// open makes attributes unknown that the apply fills anew.
 func open(step *engine.PlanStep, names ...string) {
 	for _, name := range names {
 		step.Plan[name] = kind.Unknown

@@ -34,15 +34,15 @@ var SigningKeyGroup = &engine.Kind{
 }
 
 func scope() kind.Attr {
-	return kind.Attr{Name: "scope", Field: "template", Type: kind.Object, Mode: kind.Follow, Doc: "What users of the group may do", Attrs: []kind.Attr{
+	return kind.Attr{Name: "scope", Field: "template", Type: kind.Object, Mode: kind.Follow, Unset: kind.ByMember, Doc: "What users of the group may do", Attrs: []kind.Attr{
 		allowDeny("publish", "Subjects to publish to"),
 		allowDeny("subscribe", "Subjects to subscribe to"),
 		responses(),
-		number("subscriptions", "Subscriptions of one connection; -1 is unlimited"),
-		sizeOf("payload", "payload_bytes", "Largest message; -1 is the account's limit"),
-		sizeOf("data", "data_bytes", "Bytes in flight; -1 is unlimited"),
-		{Name: "connection_types", Type: kind.Set, Mode: kind.Follow, OneOf: []string{"STANDARD", "WEBSOCKET", "LEAFNODE", "MQTT", "IN_PROCESS"}, Doc: "How users may connect; empty: in every way"},
-		{Name: "source_cidrs", Type: kind.Set, Mode: kind.Follow, Check: check.CIDR, Doc: "Addresses they may come from; empty: any"},
-		boolean("bearer", "Whether the JWT alone is enough, without the key"),
+		unset(number("subscriptions", "Subscriptions of one connection; -1 is unlimited"), unlimited),
+		unset(sizeOf("payload", "payload_bytes", "Largest message; -1 is the account's limit"), unlimitedSize),
+		unset(sizeOf("data", "data_bytes", "Bytes in flight; -1 is unlimited"), unlimitedSize),
+		{Name: "connection_types", Type: kind.Set, Mode: kind.Follow, Restricts: true, OneOf: []string{"STANDARD", "WEBSOCKET", "LEAFNODE", "MQTT", "IN_PROCESS"}, Doc: "How users may connect; empty: in every way"},
+		{Name: "source_cidrs", Type: kind.Set, Mode: kind.Follow, Restricts: true, Check: check.CIDR, Doc: "Addresses they may come from; empty: any"},
+		{Name: "bearer", Type: kind.Bool, Mode: kind.Follow, Grants: true, Doc: "Whether the JWT alone is enough, without the key"},
 	}}
 }

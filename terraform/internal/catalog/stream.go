@@ -3,6 +3,7 @@ package catalog
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/penstock/terraform-provider-penstock/internal/api"
 	"github.com/penstock/terraform-provider-penstock/internal/check"
@@ -16,7 +17,7 @@ const copyStream = "Add another stream with the new setting, let it take the mes
 // Stream keeps messages.
 var Stream = &engine.Kind{
 	Name: "stream",
-	Doc: "A stream: keeps the messages of its subjects. What the console or the `nats` CLI changes shows as drift. " +
+	Doc: "A stream: keeps the messages of its subjects. What the console or the `nats` CLI changes in a configured setting shows as drift. " +
 		"A change that only a new stream could have is a plan error, since the messages would be lost.",
 	Collection:   "/v1/accounts/{account}/streams",
 	Item:         "/v1/accounts/{account}/streams/{name}",
@@ -30,7 +31,8 @@ var Stream = &engine.Kind{
 	Example:      "such as acme/prod/orders/ORDERS",
 	Shape:        tidy,
 	Validate:     validateStream,
-	Plan:         underCeiling,
+	Plan:         planStream,
+	Amend:        amendStorage,
 	GuardDestroy: guardStream,
 	Attrs:        append(streamAttrs(), createdAt(), timeouts()),
 }
@@ -41,20 +43,20 @@ func streamAttrs() []kind.Attr {
 		account(kind.Refused, "stream"),
 		{Name: "name", Type: kind.String, Mode: kind.Required, Change: kind.Refused, Remedy: copyStream, Check: check.StreamName, Doc: "Name, unique in the account"},
 		description(),
-		subjects("subjects", "Subjects whose messages it keeps; the server's default is its name. No other stream of the account may have them"),
-		oneOf("retention", "When messages go: by limits alone, when no consumer wants them any more, or when one has acknowledged them. To and from `workqueue` there is no change in place", "limits", "interest", "workqueue"),
-		refused(oneOf("storage", "Where messages are kept", "file", "memory"), copyStream),
-		{Name: "num_replicas", Type: kind.Int, Mode: kind.Follow, Min: 1, Max: 5, Doc: "Copies: 1, 3 or 5. Changing it keeps the messages"},
-		{Name: "max_consumers", Type: kind.Int, Mode: kind.Follow, Doc: "Consumers at a time; -1 is unlimited"},
-		number("max_msgs", "Messages; -1 is unlimited"),
-		number("max_msgs_per_subject", "Messages of each subject; -1 is unlimited"),
-		size("max_bytes", "Bytes of all messages; -1 is unlimited"),
-		duration("max_age", "Life of a message; `0s` is unlimited"),
-		size("max_msg_size", "Largest message; -1 is the account's limit"),
-		oneOf("discard", "What happens at a limit: the oldest messages go, or new ones are refused", "old", "new"),
+		unset(subjects("subjects", "Subjects whose messages it keeps; the server's default is its name. No other stream of the account may have them"), kind.ByServer),
+		removes(unset(oneOf("retention", "When messages go: by limits alone, when no consumer wants them any more, or when one has acknowledged them. To and from `workqueue` there is no change in place", "limits", "interest", "workqueue"), "limits")),
+		refused(unset(oneOf("storage", "Where messages are kept", "file", "memory"), "file"), copyStream),
+		{Name: "num_replicas", Type: kind.Int, Mode: kind.Follow, Unset: kind.ByServer, Min: 1, Max: 5, Doc: "Copies: 1, 3 or 5; by default the project's `default_replicas`. An explicit 1 is allowed below its `min_replicas`. Changing it keeps the messages"},
+		{Name: "max_consumers", Type: kind.Int, Mode: kind.Follow, Unset: unlimited, Doc: "Consumers at a time; -1 is unlimited"},
+		removes(unset(number("max_msgs", "Messages; -1 is unlimited"), unlimited)),
+		removes(unset(number("max_msgs_per_subject", "Messages of each subject; -1 is unlimited"), unlimited)),
+		removes(unset(size("max_bytes", "Bytes of all messages; -1 is unlimited"), unlimitedSize)),
+		removes(unset(duration("max_age", "Life of a message; `0s` is unlimited"), "0s")),
+		unset(size("max_msg_size", "Largest message; -1 is the account's limit"), unlimitedSize),
+		unset(oneOf("discard", "What happens at a limit: the oldest messages go, or new ones are refused", "old", "new"), "old"),
 		boolean("discard_new_per_subject", "With `discard = \"new\"`: refuse at `max_msgs_per_subject` too"),
-		duration("duplicate_window", "How long message ids are remembered; at most max_age"),
-		oneOf("compression", "How messages are kept on disk", "none", "s2"),
+		unset(duration("duplicate_window", "How long message ids are remembered; at most max_age"), kind.ByServer),
+		unset(oneOf("compression", "How messages are kept on disk", "none", "s2"), "none"),
 		boolean("no_ack", "Publishers get no acknowledgement"),
 		{Name: "sealed", Type: kind.Bool, Mode: kind.Follow, Change: kind.OneWay, Remedy: oneWay, Doc: "Nothing can be added or deleted any more"},
 		{Name: "deny_delete", Type: kind.Bool, Mode: kind.Follow, Change: kind.OneWay, Remedy: oneWay, Doc: "Single messages cannot be deleted"},
@@ -68,14 +70,14 @@ func streamAttrs() []kind.Attr {
 		boolean("allow_batched", "Fast batches"),
 		refused(boolean("allow_msg_counter", "Messages are counters"), copyStream),
 		boolean("allow_msg_schedules", "Messages may be scheduled"),
-		refused(oneOf("persist_mode", "When an acknowledgement is given: after the disk has it, or before", "default", "async"), copyStream),
+		refused(unset(oneOf("persist_mode", "When an acknowledgement is given: after the disk has it, or before", "default", "async"), "default"), copyStream),
 		refused(kind.Attr{Name: "first_seq", Type: kind.Sequence, Mode: kind.Follow, Doc: "Sequence of the first message"}, copyStream),
 		placement(),
 		mirror(),
 		{Name: "sources", Type: kind.Objects, Mode: kind.Follow, Doc: "Streams whose messages it takes over", Attrs: source()},
 		{Name: "subject_transform", Type: kind.Object, Mode: kind.Follow, Doc: "Changes subjects as messages come in", Attrs: transform()},
 		republish(),
-		{Name: "consumer_limits", Type: kind.Object, Mode: kind.Follow, Doc: "Limits and defaults of its consumers", Attrs: []kind.Attr{
+		{Name: "consumer_limits", Type: kind.Object, Mode: kind.Follow, Unset: kind.ByMember, Doc: "Limits and defaults of its consumers", Attrs: []kind.Attr{
 			duration("inactive_threshold", "Longest time a consumer lives unused"),
 			number("max_ack_pending", "Largest `max_ack_pending`"),
 		}},
@@ -101,7 +103,7 @@ func replaceDeleted() kind.Attr {
 }
 
 func placement() kind.Attr {
-	return kind.Attr{Name: "placement", Type: kind.Object, Mode: kind.Follow, Doc: "Where its replicas lie", Attrs: []kind.Attr{
+	return kind.Attr{Name: "placement", Type: kind.Object, Mode: kind.Follow, Unset: kind.ByMember, Doc: "Where its replicas lie", Attrs: []kind.Attr{
 		text("cluster", "Name of the cluster"),
 		{Name: "tags", Type: kind.List, Mode: kind.Follow, Doc: "Tags that a server must have"},
 	}}
@@ -144,6 +146,28 @@ func republish() kind.Attr {
 		{Name: "dest", Type: kind.String, Mode: kind.Required, Doc: "New subject"},
 		boolean("headers_only", "Without payloads"),
 	}}
+}
+
+const defaultWindow = 2 * time.Minute
+
+func planStream(ctx context.Context, env *engine.Env, step *engine.PlanStep) error {
+	// The server derives the default duplicate window from max_age, and refuses one that is longer.
+	if changes(step, "max_age") && step.Config["duplicate_window"] == nil {
+		window, _ := quantity.ParseDuration(textOf(step.State, "duplicate_window"))
+		derived := window == windowFor(step.State)
+		if derived && (kind.IsUnknown(step.Plan["max_age"]) || window != windowFor(step.Plan)) {
+			open(step, "duplicate_window")
+		}
+	}
+	return underCeiling(ctx, env, step)
+}
+
+// windowFor is the duplicate window, in nanoseconds, that the server chooses for a stream's max_age.
+func windowFor(values kind.Values) int64 {
+	if age, err := quantity.ParseDuration(textOf(values, "max_age")); err == nil && age > 0 {
+		return min(age, int64(defaultWindow))
+	}
+	return int64(defaultWindow)
 }
 
 func validateStream(config kind.Values) []engine.Fault {

@@ -22,6 +22,9 @@ description: |-
 *In place* keeps the object and its data. *Plan error* is what only a new object could have and would lose data, positions or credentials: the error says
 what to do instead, and ` + "`allow_destructive_replace`" + ` (for consumers ` + "`on_immutable_change`" + `) lifts it. *Replace* makes a new object where nothing is lost.
 Attributes that are not named here are changed in place.
+
+A value that is not known until the apply counts as changed wherever a change replaces the object. Where a change is a plan error, the plan warns instead,
+and the apply stops if the value turns out to be another one.
 `
 
 func main() {

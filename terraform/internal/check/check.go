@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"net/netip"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/nats-io/nkeys"
@@ -34,9 +35,9 @@ var (
 	Slug = Pattern{regexp.MustCompile(`^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$`), "Lower-case letters, digits and `-`, at most 63, not `-` at either end"}
 	// UserName is the name of a user.
 	UserName = Pattern{regexp.MustCompile(`^[A-Za-z0-9]([A-Za-z0-9._@-]{0,61}[A-Za-z0-9])?$`), "Letters, digits and `._@-`, at most 63"}
-	// StreamName is the name of a stream, consumer or bucket.
-	StreamName = Pattern{regexp.MustCompile(`^[A-Za-z0-9_-]{1,255}$`), "Letters, digits, `_` and `-`, at most 255"}
-	// KvKey is a key of a bucket.
+	// BucketName is the name of a KV or object bucket.
+	BucketName = Pattern{regexp.MustCompile(`^[A-Za-z0-9_-]{1,255}$`), "Letters, digits, `_` and `-`, at most 255"}
+	// KvKey is a new key of a bucket.
 	KvKey = Pattern{regexp.MustCompile(`^[-/_=A-Za-z0-9]+(\.[-/_=A-Za-z0-9]+)*$`), "Letters, digits, `-/_=` and `.` between them"}
 	// Tag is a tag of a user.
 	Tag = Pattern{regexp.MustCompile(`^[^\s]{1,255}$`), "No spaces"}
@@ -45,6 +46,49 @@ var (
 // ID is an id of the API with one of the prefixes.
 func ID(prefixes ...string) Pattern {
 	return Pattern{regexp.MustCompile(`^(` + strings.Join(prefixes, "|") + `)_[0-9A-Z]{26}$`), "An id such as `" + prefixes[0] + "_01J…`"}
+}
+
+type nameRule struct{}
+
+// StreamName is the name of a stream or consumer: whatever a NATS client can make.
+var StreamName = nameRule{}
+
+func (nameRule) Describe() string {
+	return "At most 255 bytes, without white space and without `.`, `*`, `>`, `/` and `\\`"
+}
+
+func (n nameRule) Fault(value string) string {
+	if value == "" || len(value) > 255 || strings.ContainsAny(value, ".*>/\\ \t\r\n\f\x00") {
+		return fmt.Sprintf("%q does not fit: %s.", value, lowerFirst(n.Describe()))
+	}
+	return ""
+}
+
+type literalRule struct{}
+
+// LiteralSubject is a subject without wildcards.
+var LiteralSubject = literalRule{}
+
+func (literalRule) Describe() string { return "Tokens joined by `.`, without spaces and wildcards" }
+
+func (l literalRule) Fault(value string) string {
+	wrong := func(token string) bool { return token == "" || token == "*" || token == ">" }
+	if strings.ContainsAny(value, " \t\r\n\x00") || slices.ContainsFunc(strings.Split(value, "."), wrong) {
+		return fmt.Sprintf("%q does not fit: %s.", value, lowerFirst(l.Describe()))
+	}
+	return ""
+}
+
+type filterRule struct{ subjectRule }
+
+// Filter is a subject filter, or "" for none.
+var Filter = filterRule{}
+
+func (f filterRule) Fault(value string) string {
+	if value == "" {
+		return ""
+	}
+	return f.subjectRule.Fault(value)
 }
 
 type subjectRule struct{}

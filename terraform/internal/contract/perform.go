@@ -177,6 +177,13 @@ func (s *Server) dryRun() map[string]any {
 	return map[string]any{"valid": true, "changes": []any{}, "affected": map[string]any{}, "warnings": []any{}, "restorable_until": nil}
 }
 
+// OnDryRun adds fields to the answers of all later dry runs of a PATCH.
+func (s *Server) OnDryRun(fields map[string]any) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.dryRunExtra = fields
+}
+
 func (s *Server) patch(x *exchange) (int, map[string]any) {
 	found, ok := s.objects[x.path]
 	if !ok {
@@ -186,12 +193,18 @@ func (s *Server) patch(x *exchange) (int, map[string]any) {
 		return status, problem
 	}
 	if x.query.Get("dry_run") == "true" {
-		return 200, s.dryRun()
+		return 200, merge(s.dryRun(), s.dryRunExtra)
 	}
 	found.body = merge(found.body, x.body)
 	if template, ok := x.body["template"]; ok {
 		// Rights are replaced as a whole, not merged.
 		found.body["template"] = template
+	}
+	// A null takes a field back to what a new object has.
+	for field, value := range s.defaults(found.schema, &exchange{body: found.body}) {
+		if given, ok := x.body[field]; ok && given == nil {
+			found.body[field] = value
+		}
 	}
 	s.fill(found)
 	if x.body["disabled"] == true {

@@ -35,6 +35,8 @@ type Server struct {
 	before  []hook
 	// The organisation that the token works in.
 	works string
+	// Added to the answer of a dry run.
+	dryRunExtra map[string]any
 }
 
 type hook struct {

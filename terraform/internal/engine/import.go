@@ -21,11 +21,13 @@ func (k *Kind) Resolve(ctx context.Context, env *Env, id string) (kind.Values, e
 		return nil, wrong
 	}
 	for i, part := range parts {
-		text, err := url.PathUnescape(part)
-		if err != nil || text == "" {
+		if part == "" {
 			return nil, wrong
 		}
-		parts[i] = text
+		// A name such as "100%" is no valid percent-encoding and is taken as written.
+		if text, err := url.PathUnescape(part); err == nil {
+			parts[i] = text
+		}
 	}
 	skipped := len(chain) - len(parts)
 	refs := kind.Values{}

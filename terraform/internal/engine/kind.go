@@ -61,6 +61,8 @@ type Kind struct {
 	Validate func(config kind.Values) []Fault
 	// Plan may change or refuse the plan of a create (state nil) or an update.
 	Plan func(ctx context.Context, env *Env, step *PlanStep) error
+	// Amend may complete the patch of an update, and of its dry run, where the patch is not empty.
+	Amend func(ctx context.Context, env *Env, config, state kind.Values, patch api.Object) error
 	// GuardDestroy refuses a destroy that would lose data; at plan and again at apply.
 	GuardDestroy func(ctx context.Context, env *Env, state kind.Values) error
 	// Create, Fetch, Change and Remove replace the plain calls where the API is not plain.

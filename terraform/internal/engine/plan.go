@@ -3,15 +3,12 @@ package engine
 import (
 	"context"
 	"fmt"
-	"net/http"
-	"net/url"
 	"slices"
 
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 	"github.com/hashicorp/terraform-plugin-framework/path"
 	"github.com/hashicorp/terraform-plugin-framework/resource"
 
-	"github.com/penstock/terraform-provider-penstock/internal/api"
 	"github.com/penstock/terraform-provider-penstock/internal/kind"
 )
 
@@ -37,7 +34,9 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 	if state == nil {
 		r.planDefaults(ctx, config, plan, &resp.Diagnostics)
 	} else {
-		plan, changed = kind.Settle(r.kind.Attrs, config, state, plan)
+		plan, _ = kind.Settle(r.kind.Attrs, config, state, plan)
+		plan = r.takeBack(ctx, config, plan, req.Private, &resp.Diagnostics)
+		changed = kind.MarkVolatile(r.kind.Attrs, state, plan)
 		if state["sync_status"] == "failed" {
 			plan["sync_status"], changed = kind.Unknown, true
 		}
@@ -58,7 +57,7 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 			r.openForNew(config, plan)
 			r.planDestroy(ctx, state, &resp.Diagnostics)
 		} else if changed && r.kind.DryRun && !r.kind.MadeAnew(state, plan) {
-			r.tryChange(ctx, state, plan, version(ctx, req.Private), &resp.Diagnostics)
+			r.tryChange(ctx, config, state, plan, version(ctx, req.Private), &resp.Diagnostics)
 		}
 	}
 	raw, err := kind.ToTerraform(resp.Plan.Schema.Type().TerraformType(ctx), plan)
@@ -139,7 +138,7 @@ func (r *Resource) object(state, plan kind.Values, diagnostics *diag.Diagnostics
 		for _, name := range objection.Path[1:] {
 			at = at.AtName(name)
 		}
-		wanted := objection.Replace || plan["allow_destructive_replace"] == true || plan["on_immutable_change"] == "recreate"
+		wanted := objection.Replace || allowsReplacement(plan)
 		switch {
 		case r.kind.madeAnew(objection, plan):
 		case wanted && replace != nil:
@@ -148,12 +147,20 @@ func (r *Resource) object(state, plan kind.Values, diagnostics *diag.Diagnostics
 			refused = true
 			diagnostics.AddAttributeError(at, "Changed while applying", fmt.Sprintf("`%s` of %s %v was unknown in the plan and is another one now. Plan again.",
 				objection.Path[0], r.kind.TypeName(), state["id"]))
+		case objection.Unsure:
+			diagnostics.AddAttributeWarning(at, "The apply may stop at "+r.kind.TypeName(), fmt.Sprintf(
+				"`%s` of %v is not known until the apply and cannot be changed in place. If it turns out to be another value, the apply stops with an error here.",
+				objection.Path[0], state["id"]))
 		default:
 			refused = true
 			diagnostics.AddAttributeError(at, "Refusing to replace "+r.kind.TypeName(), objection.Text)
 		}
 	}
 	return refused
+}
+
+func allowsReplacement(plan kind.Values) bool {
+	return plan["allow_destructive_replace"] == true || plan["on_immutable_change"] == "recreate"
 }
 
 // madeAnew tells whether the kind's own Change makes the object anew under its name, where the configuration chose that.
@@ -164,28 +171,4 @@ func (k *Kind) madeAnew(objection kind.Objection, plan kind.Values) bool {
 // MadeAnew tells whether a change from state to plan is one that needs the object made anew in place.
 func (k *Kind) MadeAnew(state, plan kind.Values) bool {
 	return slices.ContainsFunc(kind.Objections(k.Attrs, state, plan), func(o kind.Objection) bool { return k.madeAnew(o, plan) })
-}
-
-// tryChange asks the API at plan time whether the change would be accepted.
-func (r *Resource) tryChange(ctx context.Context, state, plan kind.Values, etag string, diagnostics *diag.Diagnostics) {
-	// What the apply only finds out cannot be tried.
-	patch, err := kind.Patch(r.kind.Attrs, state, kind.Certain(plan))
-	if err != nil || len(patch) == 0 || r.env.Ready() != nil {
-		return
-	}
-	item, err := Expand(r.kind.Item, state)
-	if err != nil {
-		return
-	}
-	_, err = r.env.Client.Do(ctx, api.Call{Method: http.MethodPatch, Path: item, Body: patch, IfMatch: etag, Query: url.Values{"dry_run": {"true"}}})
-	switch code := api.CodeOf(err); code {
-	case "":
-		if err != nil {
-			diagnostics.AddWarning("The change could not be tried", err.Error())
-		}
-	case "version_mismatch", "not_found", "subject_overlap":
-		// A version may move with what this plan does not touch; subjects may be freed by another change of the same apply.
-	default:
-		diagnostics.AddError("The change of "+r.kind.TypeName()+" would be refused", err.Error())
-	}
 }

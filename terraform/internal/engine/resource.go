@@ -112,6 +112,7 @@ func (r *Resource) Create(ctx context.Context, req resource.CreateRequest, resp 
 		resp.Diagnostics.AddWarning("Created, but not confirmed", err.Error())
 	}
 	r.save(ctx, object, etagOf(object, answer), plan, &resp.State, resp.Identity, resp.Private, &resp.Diagnostics)
+	resp.Diagnostics.Append(r.noteConfigured(ctx, config, resp.Private)...)
 }
 
 // Read refreshes the state.
@@ -170,7 +171,7 @@ func (r *Resource) Update(ctx context.Context, req resource.UpdateRequest, resp 
 	}
 	ctx, cancel := r.within(ctx, plan, "update")
 	defer cancel()
-	patch, err := kind.Patch(r.kind.Attrs, state, plan)
+	patch, err := r.kind.patch(ctx, r.env, config, state, kind.Cleared(r.kind.Attrs, config, state, plan))
 	if err == nil {
 		err = addWriteOnly(r.kind.Attrs, patch, state, plan, config)
 	}
@@ -188,6 +189,7 @@ func (r *Resource) Update(ctx context.Context, req resource.UpdateRequest, resp 
 		resp.Diagnostics.AddWarning("Changed, but not confirmed", err.Error())
 	}
 	r.save(ctx, object, etagOf(object, answer), plan, &resp.State, resp.Identity, resp.Private, &resp.Diagnostics)
+	resp.Diagnostics.Append(r.noteConfigured(ctx, config, resp.Private)...)
 }
 
 // Delete removes the object, unless it is protected or would take data with it.

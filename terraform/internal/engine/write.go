@@ -234,7 +234,8 @@ func (k *Kind) remove(ctx context.Context, env *Env, state kind.Values, etag str
 		return k.DeleteItem(ctx, env, state, version)
 	}
 	err := call(etag)
-	if api.CodeOf(err) == "version_mismatch" {
+	// Terraform drops the private state of a tainted object, and the version with it.
+	if code := api.CodeOf(err); code == "version_mismatch" || code == "precondition_required" {
 		_, version, changed := k.unchanged(ctx, env, state, nil, err)
 		if changed != nil {
 			err = changed

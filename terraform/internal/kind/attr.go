@@ -38,7 +38,7 @@ const (
 type Mode int
 
 const (
-	// Follow is set by the configuration, or follows the server where the configuration is silent.
+	// Follow is set by the configuration. It follows the server if it was never set, and goes back to Unset when its line is deleted.
 	Follow Mode = iota
 	// Required must be in the configuration.
 	Required
@@ -96,7 +96,20 @@ type Attr struct {
 	Volatile bool
 	// Default of Follow attributes that the provider decides: a string, bool, or int64.
 	Default any
-	Doc     string
+	// Unset is what a Follow attribute goes back to when its line is deleted: a literal or a Fallback. Nil stands for false, an
+	// empty collection, or null.
+	Unset any
+	// ExcludedBy names a sibling. While the configuration sets that one and not this one, this one is cleared.
+	ExcludedBy string
+	// Grants marks a right: the plan warns where the server has it and the configuration does not.
+	Grants bool
+	// Restricts marks a restriction of access: the plan warns where a deleted line lifts it.
+	Restricts bool
+	// Removes marks a limit whose change can remove stored messages.
+	Removes bool
+	// Exact objects lose the members that a patch leaves out, and the API refuses null for a member.
+	Exact bool
+	Doc   string
 	// Sensitive values are hidden by Terraform.
 	Sensitive bool
 	// WriteOnly values are never in plan or state.

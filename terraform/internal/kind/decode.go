@@ -23,12 +23,29 @@ func Read(attrs []Attr, object map[string]any, prior Values) Values {
 }
 
 func readOne(a Attr, raw, prior any) any {
+	if raw == nil && isZero(a, prior) {
+		return prior
+	}
 	value := decode(a, raw, prior)
 	// Objects are kept level by level, so that a field that prior leaves open is still filled.
 	if a.Type != Object && prior != nil && !IsUnknown(prior) && Same(a, value, prior) {
 		return prior
 	}
 	return value
+}
+
+// isZero tells whether a value is one that the broker leaves out of its answers, such as max_batch = 0.
+func isZero(a Attr, value any) bool {
+	switch a.Type {
+	case Int, Sequence:
+		return value == int64(0)
+	case Duration:
+		return sameText(Duration, value, "0s")
+	case Size:
+		return sameText(Size, value, "0")
+	default:
+		return len(a.OneOf) > 0 && (value == "none" || value == "default")
+	}
 }
 
 func decode(a Attr, raw, prior any) any {

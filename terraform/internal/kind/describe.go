@@ -29,7 +29,7 @@ func Describe(a Attr) string {
 	case a.Default != nil:
 		parts = append(parts, fmt.Sprintf("Default `%v`.", a.Default))
 	case a.Mode == Follow:
-		parts = append(parts, "Left out: follows the server.")
+		parts = append(parts, leftOut(a))
 	}
 	switch a.Change {
 	case Refused:
@@ -40,4 +40,22 @@ func Describe(a Attr) string {
 		parts = append(parts, "Changing it makes a new object.")
 	}
 	return strings.Join(parts, " ")
+}
+
+// leftOut says what happens to a Follow attribute that the configuration does not set.
+func leftOut(a Attr) string {
+	if !a.resettable() || a.Change != InPlace {
+		return "Left out: follows the server."
+	}
+	const start = "Never set: follows the server. Deleting the line "
+	switch target := a.unset(); {
+	case a.Unset == ByMember:
+		return start + "takes back what it had set."
+	case IsUnknown(target):
+		return start + "restores the server's default."
+	case a.Type == Bool || !isEmpty(target):
+		return start + fmt.Sprintf("sets `%v`.", target)
+	default:
+		return start + "clears it."
+	}
 }

@@ -44,7 +44,7 @@ func Patch(attrs []Attr, state, plan Values) (map[string]any, error) {
 			field = mapPatch(valuesOf(from), valuesOf(to))
 		case Object:
 			// Whole: some fields of the API are merged, others replaced, and this is right for both.
-			takenAway(a.Attrs, valuesOf(from), valuesOf(to), objectOf(field))
+			takenAway(a, valuesOf(from), valuesOf(to), objectOf(field))
 		}
 		patch[a.field()] = field
 	}
@@ -52,14 +52,16 @@ func Patch(attrs []Attr, state, plan Values) (map[string]any, error) {
 }
 
 // takenAway says null for what an object had and has no more.
-func takenAway(attrs []Attr, from, to Values, object map[string]any) {
-	for _, a := range attrs {
+func takenAway(parent Attr, from, to Values, object map[string]any) {
+	for _, a := range parent.Attrs {
 		switch {
-		case !a.sent() || from[a.Name] == nil:
+		case !a.sent() || from[a.Name] == nil || IsUnknown(to[a.Name]):
 		case to[a.Name] == nil:
-			object[a.field()] = nil
+			if !parent.Exact {
+				object[a.field()] = nil
+			}
 		case a.Type == Object:
-			takenAway(a.Attrs, valuesOf(from[a.Name]), valuesOf(to[a.Name]), objectOf(object[a.field()]))
+			takenAway(a, valuesOf(from[a.Name]), valuesOf(to[a.Name]), objectOf(object[a.field()]))
 		}
 	}
 }
@@ -67,10 +69,10 @@ func takenAway(attrs []Attr, from, to Values, object map[string]any) {
 // A merge patch goes into maps, so that a key that is left out has to be taken away.
 func mapPatch(from, to Values) map[string]any {
 	out := map[string]any{}
-	for name := range from {
+	for name := range withoutNulls(from) {
 		out[name] = nil
 	}
-	for name, value := range to {
+	for name, value := range withoutNulls(to) {
 		out[name] = value
 	}
 	return out
@@ -98,6 +100,8 @@ func encode(a Attr, value any) (any, error) {
 			out = append(out, text)
 		}
 		return out, nil
+	case Map:
+		return withoutNulls(valuesOf(value)), nil
 	case Object:
 		return Body(a.Attrs, valuesOf(value))
 	case Objects:

@@ -72,8 +72,12 @@ func TestObjectionsFollowTheDescriptions(t *testing.T) {
 	if len(found) != 3 || found[0].Replace || !found[2].Replace {
 		t.Errorf("%v", found)
 	}
-	if found := Objections(attrs, Values{"fixed": "a", "way": false, "new": "a"}, Values{"fixed": "a", "way": true, "new": Unknown}); len(found) != 0 {
+	if found := Objections(attrs, Values{"fixed": "a", "way": false, "new": "a"}, Values{"fixed": "a", "way": true, "new": "a"}); len(found) != 0 {
 		t.Errorf("%v", found)
+	}
+	found = Objections(attrs, Values{"fixed": "a", "way": false, "new": "a"}, Values{"fixed": Unknown, "way": Unknown, "new": Unknown})
+	if len(found) != 2 || !found[0].Unsure || found[0].Replace || !found[1].Replace {
+		t.Errorf("unknown values: %v", found)
 	}
 }
 

@@ -9,15 +9,20 @@ import (
 // no change, and volatile attributes become unknown only if something changes. It tells whether something does.
 func Settle(attrs []Attr, config, state, plan Values) (Values, bool) {
 	settled := settle(attrs, config, state, plan)
-	if !differs(attrs, state, settled) {
-		return settled, false
+	return settled, MarkVolatile(attrs, state, settled)
+}
+
+// MarkVolatile makes the volatile attributes of a plan unknown if it changes something, and tells whether it does.
+func MarkVolatile(attrs []Attr, state, plan Values) bool {
+	if !differs(attrs, state, plan) {
+		return false
 	}
 	for _, a := range attrs {
 		if a.Volatile {
-			settled[a.Name] = Unknown
+			plan[a.Name] = Unknown
 		}
 	}
-	return settled, true
+	return true
 }
 
 func settle(attrs []Attr, config, state, plan Values) Values {
@@ -29,6 +34,9 @@ func settle(attrs []Attr, config, state, plan Values) Values {
 			out[a.Name] = was
 		case a.Type == Object && valuesOf(planned) != nil && valuesOf(was) != nil:
 			out[a.Name] = settle(a.Attrs, valuesOf(config[a.Name]), valuesOf(was), valuesOf(planned))
+		case planned == nil && a.Mode == Optional:
+			// Terraform wants null here even where the state has an empty value that means the same.
+			out[a.Name] = nil
 		case was != nil && Same(a, planned, was):
 			out[a.Name] = was
 		default:
@@ -53,30 +61,34 @@ type Objection struct {
 	Path []string
 	// Replace is set where a new object is what the change asks for, unset where it is refused.
 	Replace bool
+	// Unsure is set where the new value is unknown, so that it may turn out to be the old one.
+	Unsure bool
 	// Text for the error.
 	Text string
 }
 
-// Objections lists the changes that are refused or need a new object; not in place, and nothing is done silently.
+// Objections lists the changes that are refused or need a new object. An unknown value counts as changed, since Terraform does
+// not allow an update to become a replacement during the apply.
 func Objections(attrs []Attr, state, plan Values) []Objection {
 	var out []Objection
 	for _, a := range attrs {
 		from, to := state[a.Name], plan[a.Name]
-		if IsUnknown(to) || Same(a, from, to) {
+		if Same(a, from, to) {
 			continue
 		}
+		unsure := hasUnknown(to)
 		switch a.Change {
 		case Refused:
-			out = append(out, Objection{Path: []string{a.Name}, Text: fmt.Sprintf("`%s` is %s and cannot become %s: a new object would start empty. %s",
+			out = append(out, Objection{Path: []string{a.Name}, Unsure: unsure, Text: fmt.Sprintf("`%s` is %s and cannot become %s: a new object would start empty. %s",
 				a.Name, show(from), show(to), a.Remedy)})
 		case OneWay:
 			if from == true {
-				out = append(out, Objection{Path: []string{a.Name}, Text: fmt.Sprintf("`%s` was switched on and cannot be switched off again. %s", a.Name, a.Remedy)})
+				out = append(out, Objection{Path: []string{a.Name}, Unsure: unsure, Text: fmt.Sprintf("`%s` was switched on and cannot be switched off again. %s", a.Name, a.Remedy)})
 			}
 		case Replaced:
-			out = append(out, Objection{Path: []string{a.Name}, Replace: true})
+			out = append(out, Objection{Path: []string{a.Name}, Replace: true, Unsure: unsure})
 		case InPlace:
-			if a.Type == Object {
+			if a.Type == Object && !IsUnknown(to) {
 				for _, inner := range Objections(a.Attrs, valuesOf(from), valuesOf(to)) {
 					inner.Path = append([]string{a.Name}, inner.Path...)
 					out = append(out, inner)

@@ -1,6 +1,7 @@
 package kind
 
 import (
+	"maps"
 	"slices"
 	"time"
 
@@ -12,6 +13,9 @@ func Same(a Attr, x, y any) bool {
 	if IsUnknown(x) || IsUnknown(y) {
 		return IsUnknown(x) && IsUnknown(y)
 	}
+	if a.Type == Map {
+		return sameMap(x, y)
+	}
 	if x == nil || y == nil {
 		return isEmpty(x) && isEmpty(y)
 	}
@@ -20,8 +24,6 @@ func Same(a Attr, x, y any) bool {
 		return sameText(a.Type, x, y)
 	case List, Set, DurationList:
 		return sameStrings(a.Type, x, y)
-	case Map:
-		return sameMap(x, y)
 	case Object:
 		return sameObject(a.Attrs, x, y)
 	case Objects:
@@ -86,17 +88,18 @@ func sameStrings(kind Type, x, y any) bool {
 }
 
 func sameMap(x, y any) bool {
-	left, right := valuesOf(x), valuesOf(y)
-	if len(left) != len(right) {
-		return false
-	}
-	for name, value := range left {
-		other, ok := right[name]
-		if !ok || other != value {
-			return false
+	return maps.Equal(withoutNulls(valuesOf(x)), withoutNulls(valuesOf(y)))
+}
+
+// withoutNulls drops the keys of a map whose value is null: they mean the same as missing keys.
+func withoutNulls(values Values) Values {
+	out := make(Values, len(values))
+	for name, value := range values {
+		if value != nil {
+			out[name] = value
 		}
 	}
-	return true
+	return out
 }
 
 func sameObject(attrs []Attr, x, y any) bool {

@@ -74,7 +74,11 @@ func (r rule) element(ctx context.Context, element any, at path.Path, report fun
 		return
 	}
 	value, _ := valuable.ToStringValue(ctx)
-	if value.IsNull() || value.IsUnknown() {
+	if value.IsUnknown() {
+		return
+	}
+	if value.IsNull() {
+		report(at, "Invalid "+r.attr.Name, "An element is null. Leave it out, for example with compact().")
 		return
 	}
 	if fault := r.fault(value.ValueString()); fault != "" {

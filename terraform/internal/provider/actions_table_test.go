@@ -101,6 +101,12 @@ func wire(t *testing.T, of tftypes.Type, values kind.Values) *tfprotov6.DynamicV
 // planned says what the plan does when one attribute goes from one value to another.
 func planned(t *testing.T, server tfprotov6.ProviderServer, k *engine.Kind, a kind.Attr, from, to any) string {
 	t.Helper()
+	return plannedAfter(t, server, k, a, from, to, nil)
+}
+
+// plannedAfter is planned with the private state of an earlier apply.
+func plannedAfter(t *testing.T, server tfprotov6.ProviderServer, k *engine.Kind, a kind.Attr, from, to any, private []byte) string {
+	t.Helper()
 	schemas, err := server.GetProviderSchema(context.Background(), &tfprotov6.GetProviderSchemaRequest{})
 	if err != nil {
 		t.Fatal(err)
@@ -116,13 +122,17 @@ func planned(t *testing.T, server tfprotov6.ProviderServer, k *engine.Kind, a ki
 		if each.Mode == kind.Required || (each.Mode == kind.Optional && !each.Local && !each.CreateOnly) {
 			config[each.Name] = value
 		}
-		if each.CreateOnly {
+		// The server has only one of two attributes that exclude each other.
+		if each.CreateOnly || each.ExcludedBy == a.Name {
 			state[each.Name] = nil
 		}
 		// What the provider sets by itself is there in every state.
 		if each.Default != nil {
 			state[each.Name] = each.Default
-		} else if each.Local && each.Mode != kind.Computed {
+			if each.Mode == kind.Required {
+				config[each.Name] = each.Default
+			}
+		} else if each.Local {
 			state[each.Name] = nil
 		}
 	}
@@ -142,7 +152,7 @@ func planned(t *testing.T, server tfprotov6.ProviderServer, k *engine.Kind, a ki
 		}
 	}
 	answer, err := server.PlanResourceChange(context.Background(), &tfprotov6.PlanResourceChangeRequest{
-		TypeName: k.TypeName(), PriorState: wire(t, of, state), Config: wire(t, of, config), ProposedNewState: wire(t, of, proposed),
+		TypeName: k.TypeName(), PriorState: wire(t, of, state), Config: wire(t, of, config), ProposedNewState: wire(t, of, proposed), PriorPrivate: private,
 	})
 	if err != nil {
 		t.Fatal(err)
