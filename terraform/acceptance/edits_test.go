@@ -38,6 +38,26 @@ func TestAccPlanSaysWhatAnEditRemoves(t *testing.T) {
 	}
 }
 
+// The dry run sees the limits as they are, not as the same plan will leave them.
+func TestAccLimitRaisedByTheSamePlan(t *testing.T) {
+	t.Parallel()
+	config := func(size string) string {
+		return strings.ReplaceAll(`
+resource "penstock_account" "x" {
+  project = penstock_project.p.id
+  name    = "x"
+  limits  = { jetstream = { storage = "SIZE" } }
+}
+resource "penstock_stream" "s" {
+  account   = penstock_account.x.id
+  name      = "S"
+  max_bytes = "SIZE"
+}`, "SIZE", size)
+	}
+	f, _, _, with := begin(t, config("1MiB"))
+	f.mustUpdate(with(config("2MiB")), 2)
+}
+
 func TestAccReplacedUserGetsANewCredential(t *testing.T) {
 	t.Parallel()
 	_, suffix := stack(t)

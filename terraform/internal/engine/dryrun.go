@@ -41,9 +41,27 @@ func (r *Resource) tryChange(ctx context.Context, config, state, plan kind.Value
 		// Subjects may be freed by another change of the same apply, and the apply deals with a version that keeps moving.
 	case code == "":
 		diagnostics.AddWarning("The change could not be tried", err.Error())
+	case r.parentChanges(state):
+		diagnostics.AddWarning("The change of "+r.kind.TypeName()+" could not be checked",
+			"It would be refused now, but this plan also changes the account or stream that it belongs to. "+
+				"The plan cannot say whether the change will be accepted or what it removes.\n"+err.Error())
 	default:
 		diagnostics.AddError("The change of "+r.kind.TypeName()+" would be refused", err.Error())
 	}
+}
+
+// noteChange tells the plans of the objects below this one that it changes. Terraform plans them later if they refer to it.
+func (r *Resource) noteChange(state kind.Values) {
+	if id, ok := state["id"].(string); ok && r.env.Ready() == nil {
+		r.env.Note("change of "+id, true)
+	}
+}
+
+// parentChanges tells whether this plan changes the object's account or stream, whose limits the dry run was checked against.
+func (r *Resource) parentChanges(state kind.Values) bool {
+	account, _ := state["account"].(string)
+	stream, _ := state["stream"].(string)
+	return r.env.Noted("change of "+account) != nil || r.env.Noted("change of "+account+"/"+url.PathEscape(stream)) != nil
 }
 
 // dryRun tries a patch. It repeats the call after the two refusals that need not stop the apply, so that the plan still learns

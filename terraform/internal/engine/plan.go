@@ -57,6 +57,7 @@ func (r *Resource) ModifyPlan(ctx context.Context, req resource.ModifyPlanReques
 			r.openForNew(config, plan)
 			r.planDestroy(ctx, state, &resp.Diagnostics)
 		} else if changed && r.kind.DryRun && !r.kind.MadeAnew(state, plan) {
+			r.noteChange(state)
 			r.tryChange(ctx, config, state, plan, version(ctx, req.Private), &resp.Diagnostics)
 		}
 	}

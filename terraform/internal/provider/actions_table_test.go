@@ -114,7 +114,7 @@ func plannedAfter(t *testing.T, server tfprotov6.ProviderServer, k *engine.Kind,
 	of := schemas.ResourceSchemas[k.TypeName()].ValueType()
 	state, config := kind.Values{}, kind.Values{}
 	for _, each := range k.Attrs {
-		if each.WriteOnly || each.Name == "store_in_state" {
+		if each.WriteOnly {
 			continue
 		}
 		value, _ := samples(each)
