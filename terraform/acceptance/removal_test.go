@@ -163,7 +163,7 @@ func TestAccDeletedLinesGoBackToTheDefaults(t *testing.T) {
 	}
 }
 
-// normal writes all empty values as nil, since the state keeps the spelling of the plan.
+// normal writes as nil all values that the API leaves out, since the state keeps the spelling of the plan.
 func normal(value any) any {
 	if object, ok := value.(map[string]any); ok {
 		out := map[string]any{}
@@ -174,7 +174,7 @@ func normal(value any) any {
 		}
 		value = out
 	}
-	if slices.ContainsFunc([]any{"", false, []any{}, map[string]any{}}, func(empty any) bool { return reflect.DeepEqual(value, empty) }) {
+	if slices.ContainsFunc([]any{"", "default", false, []any{}, map[string]any{}}, func(empty any) bool { return reflect.DeepEqual(value, empty) }) {
 		return nil
 	}
 	return value
