@@ -1,0 +1,224 @@
+package io.penstock.server;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.nats.client.Connection;
+import io.nats.client.Message;
+import io.nats.client.Nats;
+import io.nats.client.Options;
+import io.nats.client.Subscription;
+import io.nats.client.impl.Headers;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Opens the stores and the backup that a release wrote and compares them with its answers: docs/release-fixtures.md. */
+@Tag("wire")
+@SuppressWarnings("try") // Closing a jnats connection may throw InterruptedException.
+class ReleasedStoresWireTest {
+    private static final Path FIXTURES = Path.of("../../fixtures/096f7c5").toAbsolutePath();
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Duration ATTEMPT = Duration.ofSeconds(5);
+
+    /** Fields that describe the running server or the present moment, not what is stored. */
+    private static final Set<String> TRANSIENT =
+            Set.of("ts", "cluster", "last_active", "pause_remaining", "_nats.ver", "_nats.level");
+
+    @TempDir
+    private Path directory;
+
+    @Test
+    void opensTheStoreOfOneNode() throws Exception {
+        try (TestingNode node = startOn("store-single", "");
+                Connection client = connect(node)) {
+            assertRecordedAnswers(client, "store-single", "");
+            assertSealedSegments(client);
+            assertWorkGoesOn(client);
+        }
+    }
+
+    @Test
+    void opensAnEncryptedStore() throws Exception {
+        try (TestingNode node = startOn("store-encrypted", "key: \"test-key-not-a-secret\"");
+                Connection client = connect(node)) {
+            assertRecordedAnswers(client, "store-encrypted", "");
+            assertWorkGoesOn(client);
+        }
+    }
+
+    @Test
+    void opensTheStoresOfACluster() throws Exception {
+        unpack("store-cluster", directory);
+        try (TestingNodes nodes = new TestingNodes(directory, 3, null, null)) {
+            nodes.startAll();
+            try (Connection client = connect(nodes.node(0))) {
+                assertRecordedAnswers(client, "store-cluster", "");
+                nodes.awaitWhole(0, "ORDERS", 3);
+                assertWorkGoesOn(client);
+            }
+        }
+    }
+
+    @Test
+    void restoresABackup() throws Exception {
+        Path backup = unpack("backup", directory.resolve("backup"));
+        try (TestingNodes nodes = new TestingNodes(directory, 1, null, null)) {
+            nodes.start(0, false);
+            try (Connection client = connect(nodes.node(0))) {
+                TestingNodes.Output restored = nodes.user(0, "stream", "restore", backup.toString(), "--no-progress");
+                assertThat(restored.code()).as(restored.text()).isZero();
+                assertRecordedAnswers(client, "store-single", ".ORDERS", "created");
+                assertWorkGoesOn(client);
+            }
+        }
+    }
+
+    /** Repeats the recorded requests whose subject contains `part`. New fields in an answer are allowed. */
+    private static void assertRecordedAnswers(Connection client, String store, String part, String... ignored)
+            throws IOException {
+        List<String> lines = Files.readAllLines(FIXTURES.resolve(store + ".jsonl"));
+        int compared = 0;
+        for (String line : lines) {
+            JsonNode recorded = JSON.readTree(line);
+            String subject = recorded.path("subject").asText();
+            if (!subject.contains(part)) {
+                continue;
+            }
+            awaitAnswer(client, subject, recorded.path("body").asText(), answer -> {
+                List<String> differences = new ArrayList<>();
+                compare("", recorded.path("answer"), answer, List.of(ignored), differences);
+                assertThat(differences)
+                        .as("%s %s", subject, recorded.path("body"))
+                        .isEmpty();
+            });
+            compared++;
+        }
+        assertThat(compared).as("recorded requests").isGreaterThan(10);
+    }
+
+    private static void compare(String at, JsonNode old, JsonNode now, List<String> ignored, List<String> differences) {
+        if (old.isObject() && now.isObject()) {
+            old.properties().stream()
+                    .filter(field -> !TRANSIENT.contains(field.getKey()) && !ignored.contains(field.getKey()))
+                    .forEach(field -> compare(
+                            at + "/" + field.getKey(),
+                            field.getValue(),
+                            now.path(field.getKey()),
+                            ignored,
+                            differences));
+        } else if (!old.equals(now)) {
+            differences.add(at + " was " + old + " and is " + now);
+        }
+    }
+
+    private static void assertSealedSegments(Connection client) {
+        String payload =
+                Base64.getEncoder().encodeToString("x".repeat(1_000_000).getBytes(UTF_8));
+        for (String stream : List.of("BULK_none", "BULK_s2")) {
+            for (int sequence : new int[] {1, 9, 18}) {
+                awaitAnswer(
+                        client,
+                        "$JS.API.STREAM.MSG.GET." + stream,
+                        "{\"seq\":" + sequence + "}",
+                        answer -> assertThat(payload.equals(
+                                        answer.at("/message/data").asText()))
+                                .as("message %d of %s is whole; error: %s", sequence, stream, answer.path("error"))
+                                .isTrue());
+            }
+        }
+    }
+
+    /** ORDERS ends at 8, and its consumer `worker` has 2 and 4 pending: see fixtures/make/stores.sh. */
+    private static void assertWorkGoesOn(Connection client) {
+        assertThat(publish(client, "id1")).as("an id from a segment").isEqualTo(1);
+        assertThat(publish(client, "id8")).as("an id from the journal").isEqualTo(8);
+        assertThat(publish(client, "new")).isEqualTo(9);
+        for (int[] step : new int[][] {{2, 1, 3}, {4, 0, 4}}) {
+            String ack = "$JS.ACK.ORDERS.worker.1.%d.%d.0.0".formatted(step[0], step[0]);
+            Awaitility.await(ack).atMost(TestingNodes.PATIENCE).until(() -> client.request(ack, null, ATTEMPT) != null);
+            awaitAnswer(client, "$JS.API.CONSUMER.INFO.ORDERS.worker", "", info -> {
+                assertThat(info.path("num_ack_pending").asInt(-1)).isEqualTo(step[1]);
+                assertThat(info.at("/ack_floor/stream_seq").asInt()).isEqualTo(step[2]);
+            });
+        }
+        Subscription inbox = client.subscribe(client.createInbox());
+        Message next = Awaitility.await("the next message")
+                .atMost(TestingNodes.PATIENCE)
+                .until(
+                        () -> {
+                            client.publish("$JS.API.CONSUMER.MSG.NEXT.ORDERS.worker", inbox.getSubject(), null);
+                            return inbox.nextMessage(ATTEMPT);
+                        },
+                        message -> message != null && message.isJetStream());
+        // A change of leader may lose a delivery, so a later message is right too.
+        assertThat(next.metaData().streamSequence()).isGreaterThanOrEqualTo(5);
+    }
+
+    /** The sequence that a message with this id has in ORDERS. */
+    private static long publish(Connection client, String id) {
+        return Awaitility.await("an acknowledgement of " + id)
+                .atMost(TestingNodes.PATIENCE)
+                .until(
+                        () -> json(client.request("orders.0", new Headers().add("Nats-Msg-Id", id), null, ATTEMPT))
+                                .path("seq")
+                                .asLong(),
+                        sequence -> sequence > 0);
+    }
+
+    /** Repeats a request while a leader may be missing. */
+    private static void awaitAnswer(Connection client, String subject, String body, Consumer<JsonNode> check) {
+        Awaitility.await(subject)
+                .pollDelay(Duration.ZERO)
+                .atMost(TestingNodes.PATIENCE)
+                .untilAsserted(() -> check.accept(json(client.request(subject, body.getBytes(UTF_8), ATTEMPT))));
+    }
+
+    private static JsonNode json(Message answer) throws IOException {
+        return answer == null ? JSON.missingNode() : JSON.readTree(answer.getData());
+    }
+
+    private TestingNode startOn(String store, String key) throws IOException, InterruptedException {
+        unpack(store, directory);
+        Path file = directory.resolve("node.conf");
+        Files.writeString(file, """
+                server_name: n0
+                listen: "127.0.0.1:-1"
+                jetstream { store_dir: "%s", max_file: 1G
+                  %s
+                }
+                accounts { A { jetstream: enabled, users: [ { user: a, password: a } ] } }
+                """.formatted(directory.resolve("n0/store"), key));
+        return TestingNode.start(directory, "-c", file.toString());
+    }
+
+    private static Connection connect(TestingNode node) throws IOException, InterruptedException {
+        return Nats.connect(Options.builder()
+                .server("nats://a:a@127.0.0.1:" + node.port("nats"))
+                .connectionTimeout(Duration.ofMinutes(1))
+                .build());
+    }
+
+    private static Path unpack(String name, Path target) throws IOException, InterruptedException {
+        Files.createDirectories(target);
+        Path archive = FIXTURES.resolve(name + ".tar.gz");
+        Process tar = new ProcessBuilder("tar", "-xzf", archive.toString(), "-C", target.toString())
+                .redirectErrorStream(true)
+                .start();
+        String output = new String(tar.getInputStream().readAllBytes(), UTF_8);
+        assertThat(tar.waitFor()).as(output).isZero();
+        return target;
+    }
+}

@@ -1,0 +1,225 @@
+package io.penstock.localstack;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.nats.client.Connection;
+import io.nats.client.Nats;
+import io.nats.client.Options;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Starts the present programs on the databases, key files, resolver folder and store that a release wrote:
+ * docs/release-fixtures.md. API tokens need no identity provider, so none is started.
+ */
+@Tag("e2e")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@SuppressWarnings("try") // Closing a jnats connection may throw InterruptedException.
+class ReleasedStackTest {
+    private static final Path CHECKOUT = Path.of("").toAbsolutePath().getParent();
+    private static final Path FIXTURES = CHECKOUT.resolve("fixtures/096f7c5");
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    /** Fields that move without a tenant's change: with the clock, or when the present version sends claims again. */
+    private static final Set<String> TRANSIENT =
+            Set.of("etag", "sync", "cluster", "last_used_at", "last_active", "_nats.ver", "_nats.level");
+
+    @TempDir
+    private static Path folder;
+
+    private static Stack stack;
+    private static JsonNode tenant;
+
+    @BeforeAll
+    static void start() throws Exception {
+        String archive = FIXTURES.resolve("stack-test-keys.tar.gz").toString();
+        assertThat(new ProcessBuilder("tar", "-xzf", archive, "-C", folder.toString())
+                        .start()
+                        .waitFor())
+                .isZero();
+        tenant = JSON.readTree(folder.resolve("tenant.json").toFile());
+        StackHome home = StackHome.at(folder);
+        stack = new Stack(CHECKOUT, home, Ports.random(1), Secrets.loadOrCreate(home.secrets()));
+        Starter starter = new Starter(stack, new StackState(stack.ports(), new LinkedHashMap<>()), System.out);
+        starter.start(stack.service("postgres"));
+        for (String database : List.of("account_service", "control_plane")) {
+            // The stack has made the control plane's schema already.
+            String dump = Files.readString(folder.resolve(database + ".sql"));
+            execute(database, dump.replace("CREATE SCHEMA ", "CREATE SCHEMA IF NOT EXISTS "));
+        }
+        // The token's life is the only stored value that the test changes.
+        execute("control_plane", "update control_plane.api_token set expires_at = now() + interval '1 day'");
+        // The node comes first, so that it has only its resolver folder to know the accounts from.
+        for (String service : List.of("node-a", "account-service", "control-plane")) {
+            starter.start(stack.service(service));
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        StackState state = StackState.load(StackHome.at(folder).state());
+        if (state == null) {
+            return;
+        }
+        for (StackState.Started started : List.copyOf(state.services().values()).reversed()) {
+            ProcessHandle process = started.alive();
+            if (process != null) {
+                process.destroy();
+                process.onExit().join();
+            }
+        }
+    }
+
+    @Test
+    @Order(1) // Before a credential is issued, which changes the user.
+    void theApiShowsEveryObjectAsTheReleaseDid() throws Exception {
+        List<String> lines = Files.readAllLines(FIXTURES.resolve("api.jsonl"));
+        assertThat(lines).hasSizeGreaterThan(20);
+        List<String> differences = new ArrayList<>();
+        for (String line : lines) {
+            JsonNode recorded = JSON.readTree(line);
+            String path = recorded.path("path").asText();
+            compare(path, recorded.path("answer"), call(request(path)), differences);
+        }
+        assertThat(differences).isEmpty();
+    }
+
+    @Test
+    void anExistingProjectKeepsOneReplicaAsItsMinimum() throws Exception {
+        JsonNode account = call(request("/v1/accounts/" + tenant.path("account").asText()));
+        JsonNode project =
+                call(request("/v1/projects/" + account.path("project_id").asText()));
+        assertThat(project.path("min_replicas").asInt()).isEqualTo(1);
+    }
+
+    @Test
+    void theStoredKeySignsACredentialThatReadsTheStoredMessages() throws Exception {
+        String creds = call(request("/v1/users/" + tenant.path("user").asText() + "/actions/issue")
+                        .header("Content-Type", "application/json")
+                        .header("Idempotency-Key", UUID.randomUUID().toString())
+                        .POST(HttpRequest.BodyPublishers.ofString("{}")))
+                .path("creds")
+                .asText();
+        // The release's own credential expires, so it is not used. The same signer shows that it would still be
+        // trusted.
+        assertThat(issuer(creds))
+                .startsWith("A")
+                .isEqualTo(issuer(Files.readString(folder.resolve("test-only.creds"))));
+        try (Connection client = connect(creds)) {
+            byte[] answer = client.request("$JS.API.STREAM.MSG.GET.ORDERS", "{\"seq\":3}".getBytes(UTF_8), PATIENCE)
+                    .getData();
+            assertThat(JSON.readTree(answer).at("/message/data").binaryValue())
+                    .asString(UTF_8)
+                    .isEqualTo("order 3");
+        }
+    }
+
+    /** Tries again, since on a busy machine the first signature can take longer than the node waits for it. */
+    private static Connection connect(String creds) throws IOException, InterruptedException {
+        Options options = Options.builder()
+                .server(stack.brokerUrls())
+                .connectionTimeout(Duration.ofSeconds(10))
+                .authHandler(Nats.staticCredentials(creds.getBytes(UTF_8)))
+                .build();
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        while (true) {
+            try {
+                return Nats.connect(options);
+            } catch (IOException refused) {
+                if (System.nanoTime() > deadline) {
+                    throw refused;
+                }
+                LockSupport.parkNanos(200_000_000);
+            }
+        }
+    }
+
+    /** New fields are allowed. */
+    private static void compare(String at, JsonNode old, JsonNode now, List<String> differences) {
+        if (old.isObject() && now.isObject()) {
+            old.properties().stream()
+                    .filter(field -> !TRANSIENT.contains(field.getKey()) && !dependsOnTheDate(at, field.getKey()))
+                    .forEach(field -> compare(
+                            at + "/" + field.getKey(), field.getValue(), now.path(field.getKey()), differences));
+        } else if (old.isArray() && now.isArray() && old.size() == now.size()) {
+            for (int i = 0; i < old.size(); i++) {
+                compare(at + "/" + i, old.get(i), now.get(i), differences);
+            }
+        } else if (!old.equals(now)) {
+            differences.add(at + " was " + old + " and is " + now);
+        }
+    }
+
+    private static boolean dependsOnTheDate(String at, String field) {
+        boolean token = at.startsWith("/v1/tokens/") || at.equals("/v1/principal/token");
+        return (token && field.equals("expires_at")) || (at.startsWith("/v1/issuances/") && field.equals("state"));
+    }
+
+    private static String issuer(String creds) throws IOException {
+        String jwt =
+                creds.lines().filter(line -> line.startsWith("ey")).findFirst().orElseThrow();
+        return JSON.readTree(Base64.getUrlDecoder().decode(jwt.split("\\.", -1)[1]))
+                .path("iss")
+                .asText();
+    }
+
+    private static HttpRequest.Builder request(String path) {
+        return HttpRequest.newBuilder(URI.create(stack.consoleUrl() + path))
+                .timeout(PATIENCE)
+                .header("Authorization", "Bearer " + tenant.path("token").asText());
+    }
+
+    /** Repeats a call while the API answers 503, as it does until the services have connected to the node. */
+    private static JsonNode call(HttpRequest.Builder request) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        try (HttpClient client = HttpClient.newHttpClient()) {
+            HttpResponse<String> answer = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            while (answer.statusCode() == 503 && System.nanoTime() < deadline) {
+                LockSupport.parkNanos(200_000_000);
+                answer = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            }
+            assertThat(answer.statusCode())
+                    .as("%s: %s", answer.uri(), answer.body())
+                    .isBetween(200, 201);
+            return JSON.readTree(answer.body());
+        }
+    }
+
+    private static void execute(String database, String sql) throws SQLException {
+        String url = "jdbc:postgresql://127.0.0.1:" + stack.ports().postgres() + "/" + database;
+        try (java.sql.Connection connection = DriverManager.getConnection(
+                        url, "postgres", stack.secrets().postgresSuperuser());
+                Statement statement = connection.createStatement()) {
+            statement.setEscapeProcessing(false);
+            statement.execute(sql);
+        }
+    }
+}
