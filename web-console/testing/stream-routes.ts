@@ -232,10 +232,10 @@ export class StreamRoutes {
     if (call.method !== 'GET' && call.headers.get('if-match') !== consumer.etag) throw new Refusal(412, 'version_mismatch', `${name} was changed meanwhile.`);
     if (call.method === 'PATCH') {
       const patch = call.body as Partial<Consumer>;
-      if (!dry) {
-        Object.assign(consumer, patch, { etag: nextEtag(consumer.etag) });
-        this.log('consumer.updated', `streams/${entry.stream.name}/consumers/${name}`);
-      }
+      const dropped = entry.stream.retention === 'interest' && patch.filter_subject ? consumer.num_pending : '0';
+      if (dry) return [200, { valid: true, consumer, changes: [], impact: { removes: { messages: dropped, bytes: Number(dropped) * 480, exact: false } } }];
+      Object.assign(consumer, patch, { etag: nextEtag(consumer.etag) });
+      this.log('consumer.updated', `streams/${entry.stream.name}/consumers/${name}`);
       return [200, consumer];
     }
     if (call.method === 'DELETE') {

@@ -27,6 +27,7 @@ export type Removal = S['Removal'];
 export type Message = S['Message'];
 export type Consumer = S['Consumer'];
 export type ConsumerCreate = S['ConsumerCreate'];
+export type ConsumerDryRun = S['ConsumerDryRun'];
 export type ConsumerPatch = S['ConsumerPatch'];
 export type AuditEvent = S['AuditEvent'];
 export type Permission = S['Permission'];

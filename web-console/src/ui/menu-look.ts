@@ -7,4 +7,6 @@ export const menuLook = {
   classNames: { dropdown: 'menu', item: 'menu-item', label: 'menu-label label', divider: 'menu-line' },
   transitionProps: { duration: 150 },
   offset: 4,
+  // Otherwise Mantine hides the menu of a button without a size, and in page tests no button has one.
+  hideDetached: false,
 } as const;

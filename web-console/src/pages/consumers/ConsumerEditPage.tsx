@@ -4,7 +4,7 @@ import { useState } from 'react';
 import { api, body } from '../../api/client';
 import { type ApiError, asApiError } from '../../api/error';
 import { useConsumer, useRefresh, useStream } from '../../api/queries';
-import type { Consumer, ConsumerPatch } from '../../api/types';
+import type { Consumer, ConsumerDryRun, ConsumerPatch } from '../../api/types';
 import { type Change, changesOf, diffText, toPatch } from '../../lib/changes';
 import { consumerEditTabs } from '../../lib/code-tabs';
 import { type ConsumerForm, consumerErrors, consumerReadings, consumerSentence, fromConsumer, toConsumer } from '../../lib/consumer-model';
@@ -18,8 +18,8 @@ import { Loading } from '../../ui/states';
 import { noteDone } from '../../ui/done-notes';
 import { ConsumerFields, type ConsumerFormApi, consumerReasons } from './ConsumerFields';
 import { allRead } from '../../lib/typed/reading';
-import { big, count } from '../../lib/format';
-import { DangerDialog } from '../../ui/DangerDialog';
+import { removalOf } from '../../lib/removal';
+import { ConfirmEdit, type PendingEdit } from '../streams/ConfirmEdit';
 
 export function ConsumerEditPage() {
   const { account, stream, consumer: name } = useParams({ from: '/accounts/$account/streams/$stream/consumers/$consumer/edit' });
@@ -45,9 +45,7 @@ function Editor({ start, account, onRestart }: { start: Consumer; account: strin
   const [busy, setBusy] = useState(false);
   const [failure, setFailure] = useState<ApiError | null>(null);
   const [theirs, setTheirs] = useState<Consumer | null>(null);
-  const [asking, setAsking] = useState<{ patch: Change[]; etag: string } | null>(null);
-  const live = useConsumer(account, start.stream_name, start.name).data ?? start;
-  const open = big(live.num_pending) + big(live.num_ack_pending);
+  const [asking, setAsking] = useState<PendingEdit | null>(null);
   const before = fromConsumer(start);
   const form = useForm<ConsumerForm & Record<string, unknown>>({
     initialValues: { ...before },
@@ -56,18 +54,22 @@ function Editor({ start, account, onRestart }: { start: Consumer; account: strin
   }) as ConsumerFormApi;
   const list = between(start, form.values);
 
+  const send = (patch: Change[], etag: string, dry: boolean) =>
+    api.PATCH('/v1/accounts/{account}/streams/{stream}/consumers/{consumer}', {
+      params: { path, header: { 'If-Match': etag }, query: dry ? { dry_run: true } : {} },
+      body: toPatch(patch) as ConsumerPatch,
+      headers: { 'Content-Type': 'application/merge-patch+json' },
+    });
   const save = async (patch: Change[], etag: string, confirmed = false) => {
-    // An interest stream drops the messages that only the old filter wanted.
-    const mayRemove = stream.data?.retention === 'interest' && open > 0n && form.values.filters.length > 0 && patch.some(({ field }) => field.startsWith('filter_subject'));
-    if (mayRemove && !confirmed) return setAsking({ patch, etag });
     setBusy(true);
     setFailure(null);
     try {
-      await api.PATCH('/v1/accounts/{account}/streams/{stream}/consumers/{consumer}', {
-        params: { path, header: { 'If-Match': etag } },
-        body: toPatch(patch) as ConsumerPatch,
-        headers: { 'Content-Type': 'application/merge-patch+json' },
-      });
+      // An interest stream drops the messages that only the old filter wanted.
+      if (!confirmed && patch.some(({ field }) => field.startsWith('filter_subject'))) {
+        const removal = removalOf(body(await send(patch, etag, true)) as ConsumerDryRun);
+        if (removal) return setAsking({ changes: patch, etag, removal, forGood: [] });
+      }
+      await send(patch, etag, false);
       await refresh('consumer', 'consumers');
       noteDone(`Consumer ${start.name} changed: ${patch.map((change) => change.field).join(', ')}.`);
       await navigate({ to: '/accounts/$account/streams/$stream/consumers/$consumer', params: path });
@@ -137,18 +139,7 @@ function Editor({ start, account, onRestart }: { start: Consumer; account: strin
           </aside>
         </div>
       )}
-      {asking ? (
-        <DangerDialog
-          opened
-          onClose={() => setAsking(null)}
-          act="Change filter"
-          title="Change the filter of"
-          name={start.name}
-          impact={[{ what: 'Stored messages removed', figure: `at most ${count(open)}` }]}
-          consequence={`${start.stream_name} keeps a message only while a consumer wants it. Those outside the new filter that no other consumer waits for are removed for good.`}
-          onConfirm={() => save(asking.patch, asking.etag, true)}
-        />
-      ) : null}
+      {asking ? <ConfirmEdit name={start.stream_name} things="messages" edit={asking} onClose={() => setAsking(null)} onConfirm={() => save(asking.changes, asking.etag, true)} /> : null}
     </>
   );
 }

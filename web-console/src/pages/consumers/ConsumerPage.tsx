@@ -32,6 +32,7 @@ import { noteDone } from '../../ui/done-notes';
 import { PauseDialog, resume } from './PauseDialog';
 import { ResetDialog } from './ResetDialog';
 import { natsCommand } from '../../lib/shell';
+import { removalFigures, removalOf } from '../../lib/removal';
 
 const SETTINGS: [keyof Consumer, string][] = [
   ['deliver_policy', 'Deliver'],
@@ -83,7 +84,7 @@ export function ConsumerPage() {
 }
 
 /** What the broker would stop, asked when the dialog opens; until it answers, what the page knows. */
-function useDeleteImpact(account: string, consumer: Consumer, asked: boolean): Pick<Consumer, 'num_pending' | 'num_ack_pending' | 'num_waiting'> {
+function useDeleteImpact(account: string, consumer: Consumer, asked: boolean) {
   const query = useQuery({
     queryKey: ['delete-impact', account, consumer.stream_name, consumer.name, consumer.etag],
     enabled: asked,
@@ -93,9 +94,9 @@ function useDeleteImpact(account: string, consumer: Consumer, asked: boolean): P
         await api.DELETE('/v1/accounts/{account}/streams/{stream}/consumers/{consumer}', {
           params: { path: { account, stream: consumer.stream_name, consumer: consumer.name }, header: { 'If-Match': consumer.etag }, query: { dry_run: true } },
         }),
-      ).affected,
+      ),
   });
-  return query.data ?? consumer;
+  return { ...(query.data?.affected ?? consumer), removal: query.data ? removalOf(query.data) : null };
 }
 
 interface Props {
@@ -317,6 +318,7 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
           { what: 'Messages out for ack', figure: count(impact.num_ack_pending), more: 'their acks are refused' },
           { what: 'Pulls that end', figure: count(impact.num_waiting) },
           { what: 'Not yet delivered', figure: count(impact.num_pending), more: stream.retention === 'interest' ? 'removed unless another consumer wants them' : `stay in ${stream.name}` },
+          ...(impact.removal ? [{ what: 'Stored messages removed', ...removalFigures(impact.removal) }] : []),
         ]}
         consequence="Its place in the stream is forgotten. A new consumer of the same name starts where its settings say."
         onConfirm={async () => {

@@ -65,9 +65,9 @@ it('asks before a new filter lets an interest stream drop messages', async () =>
   await user.type(screen.getByLabelText(/Only subjects/), '{Backspace}orders.eu.paid,');
   await user.click(screen.getByRole('button', { name: 'Save changes' }));
   const dialog = await screen.findByRole('dialog');
-  expect(dialog.textContent).toMatch(/at most [\d,]+/);
-  expect(api.calls.some((call) => call.startsWith('PATCH'))).toBe(false);
-  await user.type(within(dialog).getByLabelText(/to go on/), 'billing-worker{Enter}');
+  expect(dialog.textContent).toMatch(/Stored messages removedabout [\d,]+/);
+  expect(api.calls.some((call) => call.startsWith('PATCH') && !call.includes('dry_run=true'))).toBe(false);
+  await user.type(within(dialog).getByLabelText(/to go on/), 'ORDERS{Enter}');
   await expect.poll(() => consumerOf(state, 'billing-worker').filter_subject).toBe('orders.eu.paid');
 });
 

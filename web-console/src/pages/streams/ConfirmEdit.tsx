@@ -22,7 +22,7 @@ interface Props {
   onClose: () => void;
 }
 
-/** Asks before an edit of a stream or bucket that removes data or cannot be taken back. */
+/** Asks before an edit of a stream, bucket or consumer that removes data or cannot be taken back. */
 export function ConfirmEdit({ name, things, edit, onConfirm, onClose }: Props) {
   const { removal, forGood } = edit;
   const removed = removal ? [{ what: `Stored ${things} removed`, ...removalFigures(removal) }] : [];
@@ -37,7 +37,7 @@ export function ConfirmEdit({ name, things, edit, onConfirm, onClose }: Props) {
       impact={[...removed, ...fixed]}
       consequence={
         removal
-          ? 'What the new limits leave no room for is removed at once. Raising them again does not bring it back.'
+          ? 'What the new settings no longer keep is removed at once. Changing them back does not restore it.'
           : 'There is no way back, not by the broker either.'
       }
       onConfirm={onConfirm}
