@@ -11,6 +11,7 @@ import java.util.Arrays;
 /** Speaks the bytes that stand in the test. */
 final class RawClient implements AutoCloseable {
     static final int DEADLINE_MILLIS = 60_000;
+    private static final byte[] PING = "PING\r\n".getBytes(StandardCharsets.ISO_8859_1);
 
     final Socket socket;
     final String info;
@@ -59,7 +60,7 @@ final class RawClient implements AutoCloseable {
         return until("PONG\r\n");
     }
 
-    /** Everything up to and without these bytes. */
+    /** Everything up to and without these bytes. The PING that the server sends after two seconds is left out. */
     String until(String end) throws IOException {
         byte[] wanted = end.getBytes(StandardCharsets.ISO_8859_1);
         byte[] read = new byte[256];
@@ -74,8 +75,18 @@ final class RawClient implements AutoCloseable {
                 read = Arrays.copyOf(read, length * 2);
             }
             read[length++] = (byte) next;
+            if (endsInPingLine(read, length)) {
+                length -= PING.length;
+            }
         }
         return new String(read, 0, length - wanted.length, StandardCharsets.ISO_8859_1);
+    }
+
+    private static boolean endsInPingLine(byte[] read, int length) {
+        int start = length - PING.length;
+        return start >= 0
+                && (start == 0 || read[start - 1] == '\n')
+                && Arrays.equals(read, start, length, PING, 0, PING.length);
     }
 
     /** The next line without its end. */

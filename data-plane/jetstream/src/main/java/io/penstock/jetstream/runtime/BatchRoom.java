@@ -17,11 +17,6 @@ final class BatchRoom {
         this.maxBytes = maxBytes;
     }
 
-    /** The number of batches is checked against the limits in force, so {@code unusedMaxOpen} has no effect. */
-    BatchRoom(BatchRoom node, int unusedMaxOpen, long maxBytes) {
-        this(node, maxBytes);
-    }
-
     void opened() {
         open++;
         if (node != null) {

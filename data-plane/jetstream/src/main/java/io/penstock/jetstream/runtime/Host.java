@@ -89,8 +89,7 @@ public final class Host {
         this.random = random;
         this.api = api;
         this.ownSolo = SOLO + ":" + options.serverName();
-        this.batches =
-                new BatchRoom(null, options.batches().total(), options.batches().maxTotalBytes());
+        this.batches = new BatchRoom(null, options.batches().maxTotalBytes());
     }
 
     /** Makes this node a member of a cluster; to be called before any engine is opened. */
