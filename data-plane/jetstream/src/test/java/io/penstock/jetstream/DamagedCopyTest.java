@@ -9,6 +9,7 @@ import io.penstock.jetstream.TestingNodes.Node;
 import io.penstock.jetstream.runtime.Host;
 import io.penstock.jetstream.runtime.RepairCounts;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.protocol.jetstream.LostMessages;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.CorruptRecordException;
 import io.penstock.storage.StoredMessage;
@@ -213,6 +214,31 @@ class DamagedCopyTest {
                         .isEqualTo(1));
         move(TestingNodes.OTHER);
         assertThat(state().at("/lost/msgs")).hasToString("[17]");
+    }
+
+    @Test
+    void theListOfLostMessagesComesWithARepairAndWithACopyOfTheGroup() throws IOException {
+        long size = nodes.stream("S").machine().store().storedSize(17);
+        nodes.nodes.keySet().forEach(node -> flip(node, 17));
+        nodes.nodes.keySet().forEach(this::scrub);
+        nodes.cluster.pollUntil(() -> counted(RepairCounts::lost) == 1, 60 * SECOND);
+        nodes.settle();
+        checkpoint();
+
+        List<String> followers = followers();
+        RepairCounts counts = nodes.nodes.get(followers.getFirst()).host.repairCounts();
+        long repaired = counts.repaired();
+        flip(followers.getFirst(), 150);
+        scrub(followers.getFirst());
+        nodes.cluster.pollUntil(() -> counts.repaired() > repaired, 120 * SECOND);
+        replace(followers.getLast());
+        nodes.settle();
+
+        for (Node node : nodes.nodes.values()) {
+            StreamMachine stream = node.engine.streams().all().iterator().next();
+            assertThat(unreadable(stream)).as(node.name).containsExactly(17L);
+            assertThat(stream.lost().shown()).as(node.name).isEqualTo(new LostMessages(List.of(17L), size));
+        }
     }
 
     @Test

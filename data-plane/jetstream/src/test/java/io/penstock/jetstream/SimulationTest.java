@@ -5,10 +5,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.jetstream.TestingNode.Inbox;
 import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.runtime.Waiter;
+import io.penstock.jetstream.state.ByteWriter;
 import io.penstock.jetstream.state.ConsumerState;
 import io.penstock.jetstream.state.PendingSet;
+import io.penstock.jetstream.state.RecordType;
+import io.penstock.jetstream.state.StreamCopy;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.SubjectFilter;
+import io.penstock.protocol.jetstream.JetStreamJson;
+import io.penstock.protocol.jetstream.LostMessages;
 import io.penstock.storage.StoredMessage;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,6 +23,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -50,6 +57,10 @@ class SimulationTest {
         final Map<String, List<Message>> open = new HashMap<>();
 
         final Map<String, Integer> maxPending = new HashMap<>();
+        /** Sequences recorded as lost since the last purge of the whole stream. */
+        final Set<Long> lost = new TreeSet<>();
+
+        long lostBytes;
         long highest;
 
         Model(String name, String retention, int maxMsgs) {
@@ -82,6 +93,7 @@ class SimulationTest {
                     throw new AssertionError("step " + step + ": " + e.getMessage(), e);
                 }
             }
+            models.values().forEach(this::checkCopy);
             drain();
         }
 
@@ -89,8 +101,8 @@ class SimulationTest {
             models.put(name, new Model(name, retention, maxMsgs));
             JsonNode made = node.createStream(
                     name,
-                    "\"subjects\":[\"" + name + ".>\"],\"allow_atomic\":true,\"retention\":\"" + retention
-                            + "\",\"max_msgs\":" + maxMsgs);
+                    "\"subjects\":[\"" + name + ".>\"],\"allow_atomic\":true,\"allow_batched\":true,\"retention\":\""
+                            + retention + "\",\"max_msgs\":" + maxMsgs);
             assertThat(made.get("error")).isNull();
             consumer(name, "c0", "");
         }
@@ -110,7 +122,7 @@ class SimulationTest {
         }
 
         private void step(Model model) {
-            switch (random.nextInt(27)) {
+            switch (random.nextInt(29)) {
                 case 0, 1, 2, 3, 4, 5, 6, 7 -> publish(model);
                 case 8, 9, 10, 11 -> pull(model);
                 case 12, 13, 14, 15 -> ack(model);
@@ -123,6 +135,8 @@ class SimulationTest {
                 case 22 -> delete(model);
                 case 23, 24 -> batch(model);
                 case 25 -> crashInBatch(model);
+                case 26 -> fastBatch(model);
+                case 27 -> lose(model);
                 default -> addConsumer(model);
             }
         }
@@ -196,6 +210,47 @@ class SimulationTest {
             long last = machine(model).store().state().lastSequence();
             assertThat(last - before).as("messages of the batch").isIn(0L, 3L);
             model.highest = Math.max(model.highest, last);
+        }
+
+        /** A fast batch, in some cases with a message that is refused: nothing behind that one may be stored. */
+        private void fastBatch(Model model) {
+            int id = values++;
+            int count = 2 + random.nextInt(4);
+            int stored = random.nextInt(3) == 0 ? random.nextInt(count) : count;
+            long before = machine(model).store().state().lastSequence();
+            Inbox box = node.inbox("fast.>");
+            for (int i = 1; i <= count; i++) {
+                int operation = i == 1 ? 0 : i < count ? 1 : 2;
+                String reply = "fast.b" + id + ".10.fail." + i + "." + operation + ".$FI";
+                String expected = Long.toString(i == stored + 1 ? before + 100 : before + i - 1);
+                String subject = model.name + "." + random.nextInt(3);
+                node.send(subject, reply, "v" + id + "." + i, "Nats-Expected-Last-Sequence", expected);
+            }
+            node.loop.runAll();
+            box.close();
+            model.highest = before + stored;
+            assertThat(machine(model).store().state().lastSequence())
+                    .as("last sequence after a fast batch")
+                    .isEqualTo(model.highest);
+            for (int i = 1; i <= stored; i++) {
+                model.acked.put(before + i, "v" + id + "." + i);
+            }
+        }
+
+        /** Records messages as lost, as the leader does for damage; those that are not held must not be listed. */
+        private void lose(Model model) {
+            ByteWriter body = new ByteWriter(16);
+            long sequence = machine(model).store().state().firstSequence();
+            for (int left = 1 + random.nextInt(3); left > 0; left--) {
+                sequence += random.nextInt(4);
+                body.varint(sequence);
+                if (machine(model).store().load(sequence) != null && model.lost.add(sequence)) {
+                    model.lostBytes += machine(model).store().storedSize(sequence);
+                    model.removed.add(sequence);
+                }
+            }
+            node.engine.propose(RecordType.MESSAGES_LOST, machine(model).id(), body.toBytes(), Waiter.NOBODY);
+            node.loop.runAll();
         }
 
         private String consumerOf(Model model) {
@@ -290,6 +345,13 @@ class SimulationTest {
             if (random.nextInt(4) != 0) {
                 return;
             }
+            if (random.nextInt(8) == 0) {
+                node.api("STREAM.PURGE." + model.name, "");
+                model.removed.addAll(model.acked.keySet());
+                model.lost.clear();
+                model.lostBytes = 0;
+                return;
+            }
             long below = machine(model).store().state().firstSequence() + random.nextInt(5);
             node.api("STREAM.PURGE." + model.name, "{\"seq\":" + below + "}");
             model.removed.addAll(model.acked.headMap(below).keySet());
@@ -322,6 +384,7 @@ class SimulationTest {
                 assertThat(machine.store().state().messages()).as("max_msgs").isLessThanOrEqualTo(model.maxMsgs);
             }
             checkMessages(model, machine);
+            checkLost(model, machine);
             for (ConsumerState consumer : machine.consumers()) {
                 ConsumerState live =
                         node.stream(model.name).consumer(consumer.name()).live();
@@ -336,6 +399,42 @@ class SimulationTest {
                     assertThat(e.streamSequence()).isLessThanOrEqualTo(live.deliveredStream());
                 }
             }
+        }
+
+        private static void checkLost(Model model, StreamMachine machine) {
+            assertThat(machine.lost().shown())
+                    .as("lost messages")
+                    .isEqualTo(
+                            model.lost.isEmpty() ? null : new LostMessages(List.copyOf(model.lost), model.lostBytes));
+            for (long sequence : model.lost) {
+                assertThat(machine.store().load(sequence)).as("a lost message").isNull();
+            }
+        }
+
+        /** Copies a stream to another node with the records of a move. */
+        private void checkCopy(Model model) {
+            StreamMachine source = machine(model);
+            TestingNode other = new TestingNode().start();
+            ByteWriter create = new ByteWriter(512).text("A").block(JetStreamJson.write(source.config()));
+            // No generation, version or time of creation; importing.
+            apply(
+                    other,
+                    RecordType.STREAM_CREATE,
+                    0,
+                    create.varint(0).varint(0).varint(0).bool(true).toBytes());
+            StreamMachine copy = other.engine.streams().all().iterator().next();
+            apply(other, RecordType.IMPORT, copy.id(), StreamCopy.messages(source, 0));
+            apply(other, RecordType.IMPORT_END, copy.id(), StreamCopy.rest(source));
+            checkLost(model, copy);
+            assertThat(StreamCopy.messages(copy, 0))
+                    .as("messages of the copy")
+                    .isEqualTo(StreamCopy.messages(source, 0));
+            assertThat(StreamCopy.rest(copy)).as("state of the copy").isEqualTo(StreamCopy.rest(source));
+        }
+
+        private static void apply(TestingNode target, RecordType type, long stream, byte[] body) {
+            target.engine.propose(type, stream, body, Waiter.NOBODY);
+            target.loop.runAll();
         }
 
         private void checkMessages(Model model, StreamMachine machine) {
