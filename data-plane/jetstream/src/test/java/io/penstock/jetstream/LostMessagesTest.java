@@ -131,6 +131,59 @@ class LostMessagesTest {
     }
 
     @Test
+    void aReadErrorShowsUntilTheReadSucceedsAndLosesNothing() throws Exception {
+        fill("");
+        try (TestingServer server = new TestingServer(disk)) {
+            disk.failReads(segment(), offset(3));
+            assertThat(pull(server, 2)).isEqualTo("<1><2>");
+            assertThat(Answers.error(get(server, 3))).isEqualTo(10051);
+            assertThat(Answers.error(get(server, 4))).isZero();
+            assertThat(server.jetStream.failedStream())
+                    .contains("'A > S' has a read error", segment().toString(), "Input/output error");
+
+            disk.allowReads();
+            assertThat(pull(server, 8)).isEqualTo("<3><4><5><6><7><8><9><10>");
+            assertThat(server.jetStream.failedStream()).isNull();
+            assertThat(state(server).get("messages").asInt()).isEqualTo(10);
+            assertThat(state(server).has("lost")).isFalse();
+        }
+    }
+
+    @Test
+    void aPassingReadErrorLeavesHealthWithoutAnotherGet() throws Exception {
+        fill("");
+        try (TestingServer server = new TestingServer(disk)) {
+            disk.failReads(segment(), offset(3));
+            assertThat(Answers.error(get(server, 3))).isEqualTo(10051);
+            disk.allowReads();
+            assertThat(server.jetStream.failedStream()).isNull();
+            assertThat(Answers.error(get(server, 3))).isZero();
+        }
+    }
+
+    @Test
+    void aPurgeOfTheAccountDeletesItsStreamThatCannotBeOpened() throws Exception {
+        fill("");
+        destroyManifests();
+        try (TestingServer server = new TestingServer(disk)) {
+            assertThat(server.purgeAccount("B").path("initiated").asBoolean()).isTrue();
+            assertThat(server.jetStream.failedStream()).contains("could not be recovered");
+            assertThat(server.purgeAccount("A").path("initiated").asBoolean()).isTrue();
+            assertThat(server.jetStream.failedStream()).isNull();
+            assertThat(disk.files()).noneMatch(file -> file.toString().endsWith(".seg"));
+        }
+        try (TestingServer server = new TestingServer(disk)) {
+            assertThat(server.jetStream.failedStream()).isNull();
+        }
+    }
+
+    private void destroyManifests() {
+        disk.files().stream()
+                .filter(file -> file.getFileName().toString().startsWith("manifest"))
+                .forEach(file -> disk.overwrite(file, new byte[40]));
+    }
+
+    @Test
     void aLimitRemovesADamagedMessageWithoutStoppingTheStream() throws Exception {
         fill(",\"max_msgs\":10");
         flip(1);
@@ -157,9 +210,7 @@ class LostMessagesTest {
     @Test
     void aStreamThatCannotBeOpenedShowsInHealthUntilItIsMadeAnew() throws Exception {
         fill("");
-        disk.files().stream()
-                .filter(file -> file.getFileName().toString().startsWith("manifest"))
-                .forEach(file -> disk.overwrite(file, new byte[40]));
+        destroyManifests();
         try (TestingServer server = new TestingServer(disk)) {
             assertThat(server.jetStream.failedStream()).contains("'A > S' could not be recovered");
             assertThat(server.request("$JS.API.STREAM.CREATE.S", stream("")).get("error"))

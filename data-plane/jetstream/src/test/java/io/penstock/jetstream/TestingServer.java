@@ -62,6 +62,16 @@ final class TestingServer implements AutoCloseable {
         return TestingNode.json(next(send(subject, payload)));
     }
 
+    /** Purges an account as a client of the system account does. */
+    JsonNode purgeAccount(String account) throws InterruptedException {
+        InternalClient system = locked(new TestingInternalClient("$SYS"));
+        jetStream.serveSystem(system);
+        BlockingQueue<Message> replies = new LinkedBlockingQueue<>();
+        system.subscribe("_INBOX.purge", message -> replies.add(Message.of(message)));
+        system.publish("$JS.API.ACCOUNT.PURGE." + account, "_INBOX.purge", new byte[0], new byte[0]);
+        return TestingNode.json(next(replies));
+    }
+
     /** Takes a round of checkpoints; answers whether all is durable. */
     boolean checkpoint() throws Exception {
         return jetStream.checkpoint().get(60, TimeUnit.SECONDS);

@@ -16,6 +16,15 @@ public interface StoreFactory extends AutoCloseable {
     /** A stream of which nothing is on disk is not missed any more: it was deleted. */
     default void forget(long incarnation) {}
 
+    /**
+     * Deletes the streams of an account that are not open; durable with the next {@link #syncDirectories}.
+     *
+     * @return their incarnations
+     */
+    default List<Long> discardUnopened(String account) {
+        return List.of();
+    }
+
     /** The stream of this incarnation on disk, whole or damaged; null when there is none with a checkpoint. */
     default StoredStream find(long incarnation) {
         return list().stream()

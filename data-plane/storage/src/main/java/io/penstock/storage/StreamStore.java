@@ -83,6 +83,14 @@ public interface StreamStore extends AutoCloseable {
         return new long[0];
     }
 
+    /** File and error of a read that the disk failed and that has not succeeded since; null when there is none. */
+    default String readFailure() {
+        return null;
+    }
+
+    /** Repeats the reads behind {@link #readFailure}. Removes no message. */
+    default void retryFailedReads() {}
+
     /** The first message at or behind {@code fromSequence} that matches, or null. */
     StoredMessage next(SubjectFilter filter, long fromSequence);
 

@@ -16,6 +16,7 @@ import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
+import io.penstock.storage.StorageException;
 import java.util.Iterator;
 import java.util.List;
 import org.slf4j.Logger;
@@ -59,6 +60,12 @@ public final class AccountPurge {
                 .filter(stream -> stream.account().equals(account))
                 .toList();
         LOG.info("purges account {}: {} streams", account, streams.size());
+        try {
+            engine.streams().discardUnopened(account);
+        } catch (StorageException e) {
+            fail(reply, JsError.STREAM_GENERAL_ERROR.of(e.getMessage()));
+            return;
+        }
         deleteNext(engine, streams.iterator(), reply);
     }
 

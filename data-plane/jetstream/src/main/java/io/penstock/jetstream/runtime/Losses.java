@@ -61,6 +61,9 @@ final class Losses {
 
     private boolean examining;
 
+    /** From when on health may repeat failed reads, by the steady clock; null before the first time. */
+    private Long nextReadRetry;
+
     Losses(Engine engine) {
         this.engine = engine;
     }
@@ -201,12 +204,13 @@ final class Losses {
         }
     }
 
-    /** What health reports about damage in the streams led here, or null. */
+    /** What health reports about read errors on this node and about damage in the streams led here, or null. */
     String problem() {
         long now = engine.loop().steady();
         lostAt.values().removeIf(at -> now - at > REPORT_NANOS);
-        if (!engine.leading()) {
-            return null;
+        String unreadable = readFailure(now);
+        if (unreadable != null || !engine.leading()) {
+            return unreadable;
         }
         for (long id : lostAt.keySet()) {
             StreamMachine stream = engine.streams().get(id);
@@ -219,6 +223,22 @@ final class Losses {
             StreamMachine stream = engine.streams().get(suspect.stream);
             if (stream != null) {
                 return describe(stream) + " has damage in storage that is not repaired yet";
+            }
+        }
+        return null;
+    }
+
+    /** Repeats failed reads, so that health recovers without a client; not at every probe, as a failing disk is slow. */
+    private String readFailure(long now) {
+        boolean due = nextReadRetry == null || now - nextReadRetry >= 0;
+        for (StreamMachine stream : engine.streams().all()) {
+            if (due && stream.store().readFailure() != null) {
+                stream.store().retryFailedReads();
+                nextReadRetry = engine.loop().steady() + RETRY_NANOS;
+            }
+            String failure = stream.store().readFailure();
+            if (failure != null) {
+                return describe(stream) + " has a read error: " + failure;
             }
         }
         return null;

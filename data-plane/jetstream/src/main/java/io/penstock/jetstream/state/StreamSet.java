@@ -111,6 +111,12 @@ public final class StreamSet {
         return List.copyOf(unopened);
     }
 
+    /** Deletes the streams of an account that cannot be opened. */
+    public void discardUnopened(String account) {
+        List<Long> discarded = stores.discardUnopened(account);
+        unopened.removeIf(stream -> discarded.contains(stream.incarnation()));
+    }
+
     /** Stops missing an earlier stream of the same name that could not be opened. */
     private void supersede(StreamMachine stream) {
         for (StoreFactory.StoredStream old : unopened()) {

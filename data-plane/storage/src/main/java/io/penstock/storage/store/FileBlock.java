@@ -208,7 +208,7 @@ final class FileBlock extends Block {
             // Found out and reported when the message itself is read; the search goes on with the nearest bound.
             return lastTimestamp;
         } catch (IOException e) {
-            throw new StorageException("cannot read " + path + ": " + e.getMessage(), e);
+            throw store.readFailures.failed(this, ordinal, e);
         }
     }
 
@@ -252,6 +252,7 @@ final class FileBlock extends Block {
         int size = recordLength(ordinal);
         try {
             int at = context.windows.read(this, position(ordinal), size);
+            store.readFailures.succeeded(this, ordinal);
             byte[] bytes = context.windows.bytes();
             boolean sound =
                     RecordFormat.sound(bytes, at, size, crc) && RecordFormat.sequence(bytes, at) == sequenceAt(ordinal);
@@ -259,7 +260,7 @@ final class FileBlock extends Block {
         } catch (EOFException | NoSuchFileException e) {
             return CUT;
         } catch (IOException e) {
-            throw new StorageException("cannot read " + path + ": " + e.getMessage(), e);
+            throw store.readFailures.failed(this, ordinal, e);
         }
     }
 

@@ -38,6 +38,7 @@ final class FileStreamStore extends BlockStore {
     final String stream;
     final long incarnation;
     final Home home;
+    final ReadFailures readFailures = new ReadFailures();
 
     /** The segment written to, null before the first record. */
     private FileBlock active;
@@ -139,9 +140,20 @@ final class FileStreamStore extends BlockStore {
             } else {
                 context.indexes.add(block);
             }
+            readFailures.succeeded(block, ReadFailures.INDEX);
         } catch (IOException e) {
-            throw new StorageException("cannot read " + block.indexPath + ": " + e.getMessage(), e);
+            throw readFailures.failed(block, ReadFailures.INDEX, e);
         }
+    }
+
+    @Override
+    public String readFailure() {
+        return readFailures.first();
+    }
+
+    @Override
+    public void retryFailedReads() {
+        readFailures.retry();
     }
 
     @Override
@@ -224,6 +236,7 @@ final class FileStreamStore extends BlockStore {
         if (dropping == active) {
             active = null;
         }
+        readFailures.dropped(dropping);
         context.windows.invalidate(dropping);
         context.indexes.remove(dropping);
         context.handles.close(dropping.path);

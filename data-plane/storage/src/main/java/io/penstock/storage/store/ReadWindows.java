@@ -55,8 +55,17 @@ final class ReadWindows {
         block.lastReadEnd = position + length;
         DiskFile file = handles.get(block.path, false);
         if (goesOn && length <= WINDOW_BYTES) {
-            return fill(block, file, position, length);
+            try {
+                return fill(block, file, position, length);
+            } catch (IOException e) {
+                // The error may lie in what was read ahead.
+                return readExactly(file, position, length);
+            }
         }
+        return readExactly(file, position, length);
+    }
+
+    private int readExactly(DiskFile file, int position, int length) throws IOException {
         if (scratch.length < length) {
             scratch = new byte[Integer.highestOneBit(length) * 2];
         }

@@ -127,6 +127,29 @@ public final class StoreDirectory implements StoreFactory {
         roster.remove(incarnation);
     }
 
+    @Override
+    public List<Long> discardUnopened(String account) {
+        Set<Path> known = new HashSet<>(streamDirectories());
+        known.addAll(roster.directories());
+        String folder = StoreNames.encode(account);
+        List<Long> discarded = new ArrayList<>();
+        for (Path path : known) {
+            if (open.containsKey(path) || !StoreNames.account(path).equals(folder)) {
+                continue;
+            }
+            try {
+                if (disk.isDirectory(path)) {
+                    throwAway(path);
+                }
+            } catch (IOException e) {
+                throw new StorageException("cannot delete " + path + ": " + e.getMessage(), e);
+            }
+            roster.remove(path);
+            discarded.add(StoreNames.incarnation(path));
+        }
+        return discarded;
+    }
+
     /** Streams that have no checkpoint yet, by the names of their directories: the log alone knows what is in them. */
     public List<StoredStream> withoutCheckpoint() {
         return streamDirectories().stream()

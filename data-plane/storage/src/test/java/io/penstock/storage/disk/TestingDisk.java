@@ -81,6 +81,8 @@ public final class TestingDisk implements Disk {
     private final List<NameChange> unforcedNames = new ArrayList<>();
     private final Set<Path> directories = new HashSet<>();
     private Fault fault = (operation, path) -> {};
+    private Path badFile;
+    private long badPosition;
     private long capacity = Long.MAX_VALUE;
     private int operations;
     private int crashAfter = Integer.MAX_VALUE;
@@ -88,6 +90,17 @@ public final class TestingDisk implements Disk {
     /** Fails calls from now on as the fault says. */
     public synchronized void failWith(Fault newFault) {
         fault = newFault;
+    }
+
+    /** Reads that include this byte of a file fail from now on, as on a bad sector. */
+    public synchronized void failReads(Path file, long position) {
+        badFile = file;
+        badPosition = position;
+    }
+
+    /** Ends {@link #failReads}. */
+    public synchronized void allowReads() {
+        badFile = null;
     }
 
     /** The disk is full beyond this many bytes in all. */
@@ -394,6 +407,9 @@ public final class TestingDisk implements Disk {
                     return -1;
                 }
                 int length = (int) Math.min(target.remaining(), inode.length - position);
+                if (path.equals(badFile) && badPosition >= position && badPosition < position + length) {
+                    throw new IOException("Input/output error");
+                }
                 target.put(inode.content, (int) position, length);
                 return length;
             }
