@@ -162,6 +162,19 @@ class LostMessagesTest {
     }
 
     @Test
+    void aGetNamesAReadError() throws Exception {
+        fill("");
+        try (TestingServer server = new TestingServer(disk)) {
+            disk.failReads(segment(), offset(3));
+            String text = "message cannot be read from storage: disk read error";
+            assertThat(get(server, 3).at("/error/description").asText()).isEqualTo(text);
+            assertThat(TestingServer.next(server.send("$JS.API.DIRECT.GET.S", "{\"seq\":3}"))
+                            .status())
+                    .isEqualTo("500 " + text);
+        }
+    }
+
+    @Test
     void aPurgeOfTheAccountDeletesItsStreamThatCannotBeOpened() throws Exception {
         fill("");
         destroyManifests();

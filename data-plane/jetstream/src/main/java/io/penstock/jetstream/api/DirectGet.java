@@ -14,6 +14,7 @@ import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.MessageGetRequest;
 import io.penstock.storage.DamagedMessageException;
+import io.penstock.storage.ReadFailedException;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamStore;
 import java.util.Arrays;
@@ -93,6 +94,8 @@ final class DirectGet {
             } else {
                 one(call, stream, request);
             }
+        } catch (ReadFailedException e) {
+            status(call, "500 " + e.description(), "");
         } catch (DamagedMessageException e) {
             status(call, "500 " + e.description(), "");
         }

@@ -18,6 +18,7 @@ import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.storage.DamagedMessageException;
+import io.penstock.storage.ReadFailedException;
 import java.io.Serial;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -75,6 +76,13 @@ public final class JsApi implements Host.ApiHandler {
             Responder.error(call, type, e.error());
         } catch (InvalidJsonException e) {
             Responder.error(call, type, JsError.INVALID_JSON.of(e.getMessage()));
+        } catch (ReadFailedException e) {
+            LOG.warn(
+                    "request {} of account {} failed: {}",
+                    call.subject(),
+                    call.account().name(),
+                    e.getMessage());
+            Responder.error(call, type, JsError.STREAM_GENERAL_ERROR.of(e.description()));
         } catch (DamagedMessageException e) {
             Responder.error(call, type, JsError.STREAM_GENERAL_ERROR.of(e.description()));
         } catch (RuntimeException e) {
