@@ -231,4 +231,19 @@ class LostMessagesTest {
             assertThat(server.jetStream.failedStream()).isNull();
         }
     }
+
+    @Test
+    void healthAlsoClearsForANameThatItsDirectoryEscapes() throws Exception {
+        String config = "{\"name\":\"a:b+c\",\"subjects\":[\"s.>\"]}";
+        try (TestingServer server = new TestingServer(disk)) {
+            server.request("$JS.API.STREAM.CREATE.a:b+c", config);
+            server.request("s.a", "one");
+        }
+        destroyManifests();
+        try (TestingServer server = new TestingServer(disk)) {
+            assertThat(server.jetStream.failedStream()).contains("could not be recovered");
+            server.request("$JS.API.STREAM.CREATE.a:b+c", config);
+            assertThat(server.jetStream.failedStream()).isNull();
+        }
+    }
 }

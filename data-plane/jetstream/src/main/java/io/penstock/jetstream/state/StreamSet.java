@@ -14,6 +14,7 @@ import io.penstock.storage.DamagedMessageException;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StoreFactory;
 import io.penstock.storage.StreamStore;
+import io.penstock.storage.store.StoreNames;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -121,8 +122,8 @@ public final class StreamSet {
     private void supersede(StreamMachine stream) {
         for (StoreFactory.StoredStream old : unopened()) {
             if (old.incarnation() <= stream.id()
-                    && old.account().equals(stream.account())
-                    && old.stream().equals(stream.config().name())) {
+                    && StoreNames.standsFor(old.account(), stream.account())
+                    && StoreNames.standsFor(old.stream(), stream.config().name())) {
                 unopened.remove(old);
                 stores.forget(old.incarnation());
             }

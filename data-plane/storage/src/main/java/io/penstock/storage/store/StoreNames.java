@@ -7,12 +7,17 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /** Names of accounts and streams as names of directories, safe on any file system. */
-final class StoreNames {
+public final class StoreNames {
     private static final String SAFE = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-";
     private static final int MOST = 150;
     private static final int KEPT = 100;
 
     private StoreNames() {}
+
+    /** Whether `stored` stands for `name`. A stream whose manifest cannot be read is known by its directory's name only. */
+    public static boolean standsFor(String stored, String name) {
+        return stored.equals(name) || stored.equals(encode(name));
+    }
 
     static String encode(String name) {
         StringBuilder safe = new StringBuilder();
