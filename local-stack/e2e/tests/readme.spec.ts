@@ -78,9 +78,10 @@ test('the CLI lists the connections of the account and runs its benchmarks', asy
 
 test('publishing goes on when the leader is killed', async () => {
   // The tests connect to node-a, so another node leads before it is killed.
-  if ((await info('ORDERS')).cluster.leader !== 'node-b') {
-    await newcomer.must('stream', 'cluster', 'step-down', 'ORDERS', '--preferred', 'node-b');
-  }
+  await expect(async () => {
+    await newcomer.nats('stream', 'cluster', 'step-down', 'ORDERS', '--preferred', 'node-b');
+    expect((await info('ORDERS')).cluster.leader).toBe('node-b');
+  }).toPass({ timeout: 90_000 });
   await newcomer.store('orders.eu.new', 'before');
   node('kill', 'node-b');
   await newcomer.store('orders.eu.new', 'after');

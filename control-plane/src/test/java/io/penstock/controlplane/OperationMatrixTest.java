@@ -242,9 +242,11 @@ class OperationMatrixTest extends ApiTest {
                                     path(operation, ids) + "?dry_run=true",
                                     body(operation, ids),
                                     withEtag(headers()));
+                    // The seeded consumer has no priority group to unpin.
+                    List<Integer> expected = "unpinConsumer".equals(operation.id()) ? List.of(422) : List.of(200, 409);
                     assertThat(answer.status())
                             .as(operation.id() + " " + answer.body())
-                            .isIn(200, 409);
+                            .isIn(expected);
                     assertThat(answer.header("Idempotent-Replayed")).isNull();
                 });
         assertThat(tenant.api().get(events).body().path("data")).isEqualTo(before);

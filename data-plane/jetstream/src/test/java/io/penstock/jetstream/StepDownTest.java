@@ -19,6 +19,8 @@ class StepDownTest {
         nodes.moveLeader("n1");
         nodes.create("S", "\"subjects\":[\"s.>\"]");
         nodes.createConsumer("S", "c", "\"ack_policy\":\"explicit\"");
+        // Only a replica that has caught up can be preferred.
+        nodes.cluster.run(SECOND / 10);
     }
 
     private JsonNode consumer(String body) {
@@ -40,7 +42,7 @@ class StepDownTest {
         JsonNode answer = consumer("{\"placement\":{\"preferred\":\"n2\"}}");
 
         assertThat(answer.at("/type").asText()).endsWith("consumer_leader_stepdown_response");
-        assertThat(answer.at("/success").asBoolean()).isTrue();
+        assertThat(answer.at("/success").asBoolean()).as("%s", answer).isTrue();
         assertThat(nodes.awaitLeader().name).isEqualTo("n2");
         assertThat(nodes.api("CONSUMER.INFO.S.c", "").at("/cluster/leader").asText())
                 .isEqualTo("n2");
