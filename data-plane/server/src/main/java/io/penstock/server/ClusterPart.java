@@ -49,10 +49,14 @@ final class ClusterPart implements ClusterJoin {
     private final Consumer<String> accounts;
     private final PeerLinks links;
     private final PeerTrust trust;
+    private final long begunNanos;
     private final ExecutorService writer = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().name("metadata-writer").daemon().factory());
     private volatile ClusterNode node;
     private volatile int maxHaAssets;
+
+    /** Guarded by this. */
+    private boolean closed;
 
     private ClusterPart(
             Broker broker,
@@ -62,7 +66,8 @@ final class ClusterPart implements ClusterJoin {
             Path directory,
             Consumer<String> accounts,
             PeerLinks links,
-            PeerTrust trust) {
+            PeerTrust trust,
+            long begunNanos) {
         this.broker = broker;
         this.options = options;
         this.name = name;
@@ -71,6 +76,7 @@ final class ClusterPart implements ClusterJoin {
         this.accounts = accounts;
         this.links = links;
         this.trust = trust;
+        this.begunNanos = begunNanos;
         this.maxHaAssets = options.jetStream().limits().maxHaAssets();
     }
 
@@ -79,9 +85,16 @@ final class ClusterPart implements ClusterJoin {
      *
      * @param disk JetStream's, as its directory
      * @param accounts hears of accounts in use on other nodes
+     * @param begunNanos the time from which this node has promised nothing to a leader
      */
     static ClusterPart open(
-            Broker broker, ServerOptions options, String name, Disk disk, Path directory, Consumer<String> accounts)
+            Broker broker,
+            ServerOptions options,
+            String name,
+            Disk disk,
+            Path directory,
+            Consumer<String> accounts,
+            long begunNanos)
             throws Node.FatalException {
         ClusterOptions cluster = options.broker().cluster();
         if (cluster == null || options.jetStream() == null) {
@@ -105,7 +118,7 @@ final class ClusterPart implements ClusterJoin {
         }
         broker.announcePeerLink(reachable(listen.host(), cluster), links.port());
         ServerLog.get().info("Listening for peer connections on " + listen.host() + ":" + links.port());
-        return new ClusterPart(broker, options, name, disk, directory, accounts, links, trust);
+        return new ClusterPart(broker, options, name, disk, directory, accounts, links, trust, begunNanos);
     }
 
     private record Address(String host, int port) {}
@@ -144,8 +157,8 @@ final class ClusterPart implements ClusterJoin {
 
     @Override
     public RaftEngine raft(Journal journal, Disk disk, Path raftDirectory) {
-        return RaftNode.open(new RaftOptions(name, raftDirectory, disk, journal, links, ClusterPart::halt)
-                .begunAt(Main.BEGUN_NANOS));
+        return RaftNode.open(
+                new RaftOptions(name, raftDirectory, disk, journal, links, ClusterPart::halt).begunAt(begunNanos));
     }
 
     /** Going on would break what was promised. */
@@ -175,9 +188,7 @@ final class ClusterPart implements ClusterJoin {
         broker.cluster().addListener(new ClusterView.Listener() {
             @Override
             public void nodeUp(NodeDescription peer) {
-                if (peer.peerPort() > 0) {
-                    links.peer(peer.name(), peer.peerHost(), peer.peerPort());
-                }
+                link(peer);
             }
 
             @Override
@@ -207,6 +218,13 @@ final class ClusterPart implements ClusterJoin {
             }
         });
         node.serveSystem(broker.accounts().system().internalClient(ConnectionKind.JETSTREAM));
+    }
+
+    /** Routes go on reporting nodes after a reload has turned JetStream off. */
+    private synchronized void link(NodeDescription peer) {
+        if (!closed && peer.peerPort() > 0) {
+            links.peer(peer.name(), peer.peerHost(), peer.peerPort());
+        }
     }
 
     void reload(JetStreamSettings next) {
@@ -243,6 +261,10 @@ final class ClusterPart implements ClusterJoin {
 
     /** Closes the links, after JetStream. */
     void close() {
+        synchronized (this) {
+            closed = true;
+        }
+        broker.announcePeerLink("", 0);
         links.close();
         writer.shutdown();
     }

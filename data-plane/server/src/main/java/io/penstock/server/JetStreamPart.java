@@ -63,8 +63,10 @@ final class JetStreamPart implements JetStreamSource {
      * Opens the store and recovers all streams.
      *
      * @param accounts hears of accounts in use on other nodes of the cluster
+     * @param begunNanos when the process began, or when JetStream last stopped in it
      */
-    static JetStreamPart start(Broker broker, ServerIdentity identity, ServerOptions options, Consumer<String> accounts)
+    static JetStreamPart start(
+            Broker broker, ServerIdentity identity, ServerOptions options, Consumer<String> accounts, long begunNanos)
             throws Node.FatalException {
         ServerLog log = ServerLog.get();
         Instant begun = Instant.now();
@@ -83,8 +85,8 @@ final class JetStreamPart implements JetStreamSource {
                     .disk(disk)
                     .systemAccount(broker.accounts().system().name())
                     .build();
-            ClusterPart cluster =
-                    ClusterPart.open(broker, options, identity.name(), disk, own.storeDirectory(), accounts);
+            ClusterPart cluster = ClusterPart.open(
+                    broker, options, identity.name(), disk, own.storeDirectory(), accounts, begunNanos);
             List<AccountListener> listeners = new ArrayList<>();
             JetStream started = startOrClose(own, cluster, listeners::add);
             listeners.forEach(broker.accounts()::addListener);

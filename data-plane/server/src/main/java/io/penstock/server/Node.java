@@ -76,6 +76,9 @@ final class Node implements Source {
     /** Null while JetStream is off. Written by the main thread. */
     private volatile JetStreamPart jetStream;
 
+    /** A vote must wait for an election time-out from here: JetStream may have promised that to a leader before. */
+    private long jetStreamOffSince = Main.BEGUN_NANOS;
+
     private MonitoringPart monitoring;
     private PortsFile portsFile;
 
@@ -143,7 +146,7 @@ final class Node implements Source {
     }
 
     private void startJetStream(ServerOptions from) throws FatalException {
-        jetStream = JetStreamPart.start(broker, identity, from, this::bringIn);
+        jetStream = JetStreamPart.start(broker, identity, from, this::bringIn, jetStreamOffSince);
         jetStream.storedAccounts().forEach(this::bringIn);
     }
 
@@ -153,6 +156,7 @@ final class Node implements Source {
             log.info("Initiating JetStream Shutdown...");
             jetStream = null;
             running.stop();
+            jetStreamOffSince = System.nanoTime();
             log.info("JetStream Shutdown");
         }
     }

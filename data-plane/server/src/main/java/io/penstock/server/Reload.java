@@ -83,9 +83,6 @@ record Reload(List<String> changes, boolean auth) {
         }
         if (old.jetStream() != null && next.jetStream() != null) {
             requireStoreKept(old.jetStream(), next.jetStream());
-        } else if (old.jetStream() != null && old.broker().cluster() != null) {
-            throw new ConfigException(
-                    null, REFUSED + "disabling JetStream on a member of a cluster; stop the node, or restart it");
         }
         List<String> changes = new ArrayList<>();
         logging(old.logging(), next.logging(), changes);

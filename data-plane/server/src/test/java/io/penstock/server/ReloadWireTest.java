@@ -2,6 +2,11 @@ package io.penstock.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nats.client.Connection;
+import io.nats.client.Message;
+import io.nats.client.Nats;
+import io.nats.client.Options;
+import io.nats.client.impl.Headers;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -11,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.awaitility.Awaitility;
@@ -132,6 +138,89 @@ class ReloadWireTest {
         }
     }
 
+    @Test
+    void turnsJetStreamOffOnMembersAndLosesNoMessage() throws Exception {
+        List<TestingNode> nodes = new ArrayList<>();
+        try {
+            for (int i = 0; i < 3; i++) {
+                nodes.add(TestingProgram.OURS.start(directory.resolve("n" + i), member(i, nodes, false)));
+            }
+            for (int i = 0; i < 3; i++) {
+                turn(nodes, i, true);
+            }
+            TestingNode last = nodes.getLast();
+            awaitClusterAnswer(
+                    last,
+                    CREATE + "S",
+                    null,
+                    "{\"name\":\"S\",\"num_replicas\":3,\"allow_direct\":true}",
+                    "\"created\"");
+            publish(last, 1);
+            assertThat(last.get("subsz?subs=1").body()).contains("$JS.API.META");
+
+            turn(nodes, 2, false);
+            assertThat(last.get("subsz?subs=1").body()).doesNotContain("$JS.");
+            publish(last, 2);
+
+            // The next majority needs the node that was off.
+            turn(nodes, 2, true);
+            turn(nodes, 0, false);
+            publish(nodes.getFirst(), 3);
+
+            turn(nodes, 1, false);
+            turn(nodes, 2, false);
+            for (int i = 0; i < 3; i++) {
+                turn(nodes, i, true);
+            }
+            publish(last, 4);
+            awaitClusterAnswer(last, "$JS.API.STREAM.INFO.S", null, "", "\"messages\":4");
+        } finally {
+            for (TestingNode node : nodes) {
+                node.close();
+            }
+        }
+    }
+
+    private String member(int index, List<TestingNode> nodes, boolean jetStream) throws IOException {
+        List<String> routes = new ArrayList<>();
+        for (TestingNode node : nodes) {
+            routes.add("\"nats://127.0.0.1:" + node.port("cluster") + "\"");
+        }
+        return "server_name: n%d\nhttp: \"127.0.0.1:-1\"\ncluster { name: c, listen: \"127.0.0.1:-1\", routes: %s }\n"
+                        .formatted(index, routes)
+                + (jetStream ? "jetstream { store_dir: \"" + directory.resolve("n" + index) + "\" }" : "");
+    }
+
+    private void turn(List<TestingNode> nodes, int index, boolean on) throws Exception {
+        assertThat(TestingProgram.reload(nodes.get(index), directory.resolve("n" + index), member(index, nodes, on)))
+                .contains(RELOADED);
+    }
+
+    /** The id keeps a repetition from being stored twice. */
+    private static void publish(TestingNode node, int sequence) throws Exception {
+        Headers id = new Headers().put("Nats-Msg-Id", "m" + sequence);
+        awaitClusterAnswer(node, "S", id, "", "\"seq\":" + sequence);
+    }
+
+    /** Asks again after a time-out too: a cluster drops requests while it has no leader. */
+    private static void awaitClusterAnswer(TestingNode node, String subject, Headers headers, String body, String part)
+            throws Exception {
+        Connection client = Nats.connect(Options.builder()
+                .server("nats://127.0.0.1:" + node.port("nats"))
+                .connectionTimeout(Duration.ofSeconds(60))
+                .build());
+        try {
+            Awaitility.await().atMost(Duration.ofSeconds(90)).untilAsserted(() -> {
+                Message answer =
+                        client.request(subject, headers, body.getBytes(StandardCharsets.UTF_8), Duration.ofSeconds(5));
+                assertThat(answer).isNotNull();
+                assertThat(new String(answer.getData(), StandardCharsets.UTF_8)).contains(part);
+            });
+        } finally {
+            client.close();
+        }
+    }
+
     @ParameterizedTest
     @EnumSource
     void renamesTheCluster(TestingProgram program) throws Exception {
@@ -149,6 +238,15 @@ class ReloadWireTest {
                             .contains("\"cluster\":\"new\"");
                 }
             }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void refusesToTurnJetStreamOnWithADomain(TestingProgram program) throws Exception {
+        try (TestingNode node = program.start(directory, "")) {
+            assertThat(TestingProgram.reload(node, directory, jetStream("domain: hub")))
+                    .contains("config reload not supported for JetStreamDomain: old=, new=hub");
         }
     }
 

@@ -202,6 +202,7 @@ public final class ClusterNode implements ClusterMember {
     @Override
     public void stop() {
         stopped = true;
+        system.stop();
         machine.close();
         RaftGroup log = machine.log();
         if (log != null) {

@@ -3,6 +3,7 @@ package io.penstock.jetstream.cluster;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.consensus.Replica;
 import io.penstock.jetstream.api.ClusterBodies;
 import io.penstock.jetstream.api.ClusterViews;
@@ -32,6 +33,7 @@ final class SystemApi {
     private final StreamGroups placing;
     private final ClusterSettings settings;
     private final Standing standing;
+    private final List<InternalSubscription> subscriptions = new ArrayList<>();
 
     /** The system account's client; null until it is there. */
     private InternalClient heard;
@@ -50,8 +52,14 @@ final class SystemApi {
     void serve(InternalClient client) {
         heard = client;
         for (String area : List.of("META", "SERVER", "ACCOUNT")) {
-            client.subscribe("$JS.API." + area + ".>", message -> receive(client, message));
+            subscriptions.add(client.subscribe("$JS.API." + area + ".>", message -> receive(client, message)));
         }
+    }
+
+    /** The broker outlives JetStream when a reload turns it off. */
+    void stop() {
+        subscriptions.forEach(InternalSubscription::close);
+        subscriptions.clear();
     }
 
     private void receive(InternalClient client, InboundMessage message) {
