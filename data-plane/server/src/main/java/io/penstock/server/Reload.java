@@ -75,13 +75,12 @@ record Reload(List<String> changes, boolean auth) {
                 withoutTls(old.broker().webSocket()),
                 withoutTls(next.broker().webSocket()));
         requireTrustKept(old.auth(), next.auth());
-        if (isBoundToClusterName(old) || isBoundToClusterName(next)) {
-            requireSame("Cluster.Name", old.clusterName(), next.clusterName());
-        }
         if (next.jetStream() != null) {
             requireSame("JetStreamDomain", domain, next.jetStream().domain());
         }
         if (old.jetStream() != null && next.jetStream() != null) {
+            // Peer links and placement keep the name that JetStream started with.
+            requireSame("Cluster.Name", old.clusterName(), next.clusterName());
             requireStoreKept(old.jetStream(), next.jetStream());
         }
         List<String> changes = new ArrayList<>();
@@ -98,14 +97,6 @@ record Reload(List<String> changes, boolean auth) {
                 || (old.jetStream() == null) != (next.jetStream() == null)
                 || !Objects.equals(old.clusterName(), next.clusterName());
         return new Reload(List.copyOf(changes), auth || again);
-    }
-
-    /** JetStream's metadata, the mappings of account JWTs and imports keep the name that the server started with. */
-    private static boolean isBoundToClusterName(ServerOptions options) {
-        return options.jetStream() != null
-                || options.auth().operator() != null
-                || options.auth().accounts().stream()
-                        .anyMatch(account -> !account.imports().isEmpty());
     }
 
     private static void requireSame(String name, Object old, Object next) throws ConfigException {
@@ -152,10 +143,12 @@ record Reload(List<String> changes, boolean auth) {
             requireSame(
                     "TrustedOperators", new TreeSet<>(oldTrust.operatorJwts()), new TreeSet<>(newTrust.operatorJwts()));
             requireSame("TrustedKeys", new TreeSet<>(oldTrust.trustedKeys()), new TreeSet<>(newTrust.trustedKeys()));
-            requireSame(
-                    "AccountResolver",
-                    oldTrust.resolver().kind(),
-                    newTrust.resolver().kind());
+            if (!oldTrust.resolver().kind().reloadsTo(newTrust.resolver().kind())) {
+                requireSame(
+                        "AccountResolver",
+                        oldTrust.resolver().kind(),
+                        newTrust.resolver().kind());
+            }
         }
         // An operator's JWT may name the system account where the file does not; that is compared when it is applied.
         if (oldTrust == null || (old.systemAccount() != null && next.systemAccount() != null)) {

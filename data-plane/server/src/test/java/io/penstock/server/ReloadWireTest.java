@@ -243,6 +243,32 @@ class ReloadWireTest {
 
     @ParameterizedTest
     @EnumSource
+    void importsNameTheRenamedCluster(TestingProgram program) throws Exception {
+        String sharing = """
+                cluster { name: %s, listen: "127.0.0.1:-1" }
+                authorization { timeout: 60 }
+                accounts {
+                  A { users: [{user: a, password: p}], exports: [{service: s}] }
+                  B { users: [{user: b, password: p}], imports: [{service: {account: A, subject: s}, share: true}] }
+                }
+                server_name: one
+                """;
+        try (TestingNode node = program.start(directory, sharing.formatted("old"))) {
+            assertThat(TestingProgram.reload(node, directory, sharing.formatted("new")))
+                    .contains(RELOADED);
+
+            try (TestingNode.Client service = node.connect(",\"user\":\"a\",\"pass\":\"p\"");
+                    TestingNode.Client asker = node.connect(",\"user\":\"b\",\"pass\":\"p\"")) {
+                service.send("SUB s 1\r\n");
+                service.ping();
+                asker.send("PUB s reply 0\r\n\r\n");
+                assertThat(service.await("Nats-Request-Info")).contains("\"cluster\":\"new\"");
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
     void refusesToTurnJetStreamOnWithADomain(TestingProgram program) throws Exception {
         try (TestingNode node = program.start(directory, "")) {
             assertThat(TestingProgram.reload(node, directory, jetStream("domain: hub")))

@@ -30,7 +30,7 @@ public abstract sealed class AccessControl implements AutoCloseable permits Conf
         this.broker = broker;
         this.clock = clock;
         this.workers = workers;
-        this.sharing = new Sharing(broker.accounts(), broker.identity(), clock, System::nanoTime);
+        this.sharing = new Sharing(broker.accounts(), broker::identity, clock, System::nanoTime);
         var _ = workers.claims()
                 .scheduleAtFixedRate(this::expire, EXPIRY_CHECK_MILLIS, EXPIRY_CHECK_MILLIS, TimeUnit.MILLISECONDS);
     }

@@ -87,6 +87,8 @@ final class OperatorAccess extends AccessControl {
         directory.all().forEach(account -> system.accountAdded(account.account()));
         directory.addListener((account, first) -> {
             if (first) {
+                // An account of this name may have been here before; its services went with it.
+                system.accountRemoved(account.account().name());
                 system.accountAdded(account.account());
             }
         });
@@ -200,7 +202,7 @@ final class OperatorAccess extends AccessControl {
         if (operator == null
                 || !Set.copyOf(operator.operatorJwts()).equals(Set.copyOf(config.operatorJwts()))
                 || !Set.copyOf(operator.trustedKeys()).equals(Set.copyOf(config.trustedKeys()))
-                || operator.resolver().kind() != config.resolver().kind()) {
+                || !config.resolver().kind().reloadsTo(operator.resolver().kind())) {
             throw new AuthConfigException(
                     "config reload not supported for TrustedOperators, TrustedKeys or AccountResolver; restart the server");
         }
@@ -238,10 +240,24 @@ final class OperatorAccess extends AccessControl {
                 }
             }
         }
-        if (resolver.keepsAll()) {
+        boolean otherKind = next.resolver().kind() != config.resolver().kind();
+        if (otherKind && next.resolver().kind() == ResolverConfig.Kind.MEMORY) {
+            forgetAllBut(next.preload().keySet());
+        }
+        if (otherKind || resolver.keepsAll()) {
             directory.refresh();
         }
+        directory.renameCluster(broker.identity().cluster());
         return null;
+    }
+
+    private void forgetAllBut(Set<String> kept) {
+        for (LoadedAccount known : directory.all()) {
+            String account = known.claims().subject();
+            if (!kept.contains(account) && !account.equals(systemName)) {
+                directory.forget(account);
+            }
+        }
     }
 
     /** Closes the connections of accounts that are no longer pinned, and those let in by a sentinel that is gone. */

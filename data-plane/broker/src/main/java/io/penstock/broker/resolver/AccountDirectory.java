@@ -38,7 +38,9 @@ public final class AccountDirectory {
     private final Sharing sharing;
     private final InstantSource clock;
     private final Executor executor;
-    private final String cluster;
+
+    /** Written by the executor alone. */
+    private volatile String cluster;
 
     /** Written by the executor alone. */
     private final Map<String, LoadedAccount> loaded = new ConcurrentHashMap<>();
@@ -220,6 +222,18 @@ public final class AccountDirectory {
         loadMissingExporters();
     }
 
+    /** Chooses the destinations of mappings for another cluster name, which may be null. On the executor. */
+    public void renameCluster(String name) throws ClaimsException {
+        String next = name == null ? "" : name;
+        if (next.equals(cluster)) {
+            return;
+        }
+        cluster = next;
+        for (LoadedAccount known : all()) {
+            known.account().updateMappings(ClaimsToAccount.mappings(known.claims(), next));
+        }
+    }
+
     /** Deletes what another node has deleted, unless something newer is held here. On the executor. */
     public boolean mergeDeletion(String account, long issuedAt) throws IOException {
         Optional<String> held = resolver.fetch(account);
@@ -283,10 +297,17 @@ public final class AccountDirectory {
     /** Deletes an account's JWT and forgets the account; its connections are closed. On the executor. */
     public boolean delete(String key) throws IOException {
         boolean deleted = resolver.delete(key);
-        if (deleted && loaded.remove(key) != null) {
+        if (deleted) {
+            forget(key);
+        }
+        return deleted;
+    }
+
+    /** Takes an account out of use and closes its connections. On the executor. */
+    public void forget(String key) {
+        if (loaded.remove(key) != null) {
             sharing.withdraw(key);
             registry.remove(key);
         }
-        return deleted;
     }
 }

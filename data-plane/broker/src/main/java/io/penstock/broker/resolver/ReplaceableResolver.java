@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The resolver in force, which a reload may replace by another one of the same kind. */
+/** The resolver in force, which a reload may replace by another one. */
 public final class ReplaceableResolver implements AccountResolver {
     private volatile AccountResolver current;
 

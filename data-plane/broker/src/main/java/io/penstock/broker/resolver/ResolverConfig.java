@@ -39,7 +39,12 @@ public record ResolverConfig(
         /** A folder keeps what was looked up from others. */
         CACHE,
         /** JWTs are fetched by HTTP. */
-        URL
+        URL;
+
+        /** Whether a reload may change to that kind. The services of a folder are set up at the start only. */
+        public boolean reloadsTo(Kind next) {
+            return this == next || (this == MEMORY && next == URL) || (this == URL && next == MEMORY);
+        }
     }
 
     /** {@code resolver: MEMORY}. */

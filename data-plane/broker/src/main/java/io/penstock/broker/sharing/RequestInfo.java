@@ -8,6 +8,7 @@ import io.penstock.broker.ServerIdentity;
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.protocol.Subjects;
 import java.time.Instant;
+import java.util.function.Supplier;
 
 /**
  * The header {@code Nats-Request-Info}, by which a service learns which account asks. What a client wrote under that
@@ -18,9 +19,9 @@ final class RequestInfo {
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final ServerIdentity server;
+    private final Supplier<ServerIdentity> server;
 
-    RequestInfo(ServerIdentity server) {
+    RequestInfo(Supplier<ServerIdentity> server) {
         this.server = server;
     }
 
@@ -73,8 +74,8 @@ final class RequestInfo {
         }
         info.put("rtt", origin.roundTripNanos());
         if (share || toSystem) {
-            info.put("server", server.name());
-            putPresent(info, "cluster", server.cluster());
+            info.put("server", server.get().name());
+            putPresent(info, "cluster", server.get().cluster());
         }
         if (share) {
             if (isProven(message)) {

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Keeps the interest graphs in step with what accounts declare to share. Declarations may come in any order: an import
@@ -54,7 +55,8 @@ public final class Sharing {
     private final Map<String, List<Entry>> imports = new HashMap<>();
     private final Map<String, ReplyRoutes> replies = new HashMap<>();
 
-    public Sharing(AccountRegistry registry, ServerIdentity server, InstantSource clock, LongSupplier nanoTime) {
+    public Sharing(
+            AccountRegistry registry, Supplier<ServerIdentity> server, InstantSource clock, LongSupplier nanoTime) {
         this.registry = registry;
         this.requestInfo = new RequestInfo(server);
         this.clock = clock;

@@ -3,6 +3,7 @@ package io.penstock.broker.auth;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpServer;
 import io.penstock.broker.resolver.ResolverConfig;
 import io.penstock.broker.testing.TestingBroker;
 import io.penstock.broker.testing.TestingOperator;
@@ -11,6 +12,11 @@ import io.penstock.claims.AccountClaims;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeyPair;
 import io.penstock.claims.UserLimits;
+import io.penstock.claims.WeightedMapping;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -83,6 +89,67 @@ class OperatorReloadTest {
     @Test
     void removingAPreloadedAccountLocksItOut() throws Exception {
         assertLocksOut(config(ResolverConfig.memory(), system));
+    }
+
+    @Test
+    void changesBetweenMemoryAndAnAddress() throws Exception {
+        byte[] served = both.get(account.publicKey()).getBytes(StandardCharsets.US_ASCII);
+        HttpServer http = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        http.createContext("/" + account.publicKey(), exchange -> {
+            exchange.sendResponseHeaders(200, served.length);
+            exchange.getResponseBody().write(served);
+            exchange.close();
+        });
+        http.start();
+        ResolverConfig address = new ResolverConfig(
+                ResolverConfig.Kind.URL,
+                null,
+                URI.create("http://127.0.0.1:" + http.getAddress().getPort() + "/"),
+                false,
+                false,
+                ResolverConfig.DEFAULT_INTERVAL,
+                Duration.ZERO,
+                0,
+                Duration.ofMinutes(1));
+        try (TestingBroker broker = TestingBroker.start(config(ResolverConfig.memory(), system))) {
+            // Twice, because an account that comes back needs its services again.
+            for (int round = 0; round < 2; round++) {
+                broker.access().reload(config(address, system));
+                try (TestingWire admitted = dial(broker)) {
+                    assertThat(admitted.request("$SYS.REQ.USER.INFO", "").payload())
+                            .contains(account.publicKey());
+                }
+
+                broker.access().reload(config(ResolverConfig.memory(), system));
+                try (TestingWire refused = dial(broker)) {
+                    assertThat(refused.next()).isEqualTo(REFUSED);
+                }
+            }
+        } finally {
+            http.stop(0);
+        }
+    }
+
+    @Test
+    void mappingsFollowTheClusterName() throws Exception {
+        String mapped = operator.sign(AccountClaims.builder(account.publicKey(), "A")
+                .mappings(Map.of("m", List.of(new WeightedMapping("there", 100, "new"))))
+                .build());
+        AuthConfig config = config(
+                ResolverConfig.memory(),
+                Map.of(operator.system.publicKey(), jwt(operator.system, "SYS"), account.publicKey(), mapped));
+        try (TestingBroker broker = TestingBroker.node(config, "one");
+                TestingWire client = dial(broker)) {
+            client.send("SUB * 1");
+            client.publish("m", "", "");
+            assertThat(client.message().subject()).isEqualTo("m");
+
+            broker.broker().renameCluster("new");
+            broker.access().reload(config);
+
+            client.publish("m", "", "");
+            assertThat(client.message().subject()).isEqualTo("there");
+        }
     }
 
     @Test
