@@ -60,7 +60,8 @@ public class PasswordSignIn {
                 tokens.path("access_token").asText(),
                 tokens.path("refresh_token").asText(),
                 tokens.path("expires_in").asLong(),
-                tokens.path("scope").asText()));
+                tokens.path("scope").asText(),
+                true));
         return new NewCookie.Builder(AuthResource.COOKIE)
                 .value(id)
                 .path("/")

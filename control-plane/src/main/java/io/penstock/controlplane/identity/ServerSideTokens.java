@@ -48,7 +48,8 @@ public class ServerSideTokens implements TokenStateManager {
                 tokens.getAccessToken(),
                 tokens.getRefreshToken(),
                 tokens.getAccessTokenExpiresIn(),
-                tokens.getAccessTokenScope());
+                tokens.getAccessTokenScope(),
+                false);
         if (!renewed(routing)) {
             return context.runBlocking(() -> sessions.open(kept));
         }
@@ -72,8 +73,7 @@ public class ServerSideTokens implements TokenStateManager {
             OidcRequestContext<AuthorizationCodeTokens> context) {
         routing.put(SESSION_ID, id);
         return context.runBlocking(() -> find(routing, id)
-                .map(kept -> new AuthorizationCodeTokens(
-                        kept.idToken(), kept.accessToken(), kept.refreshToken(), kept.expiresIn(), kept.scope()))
+                .map(kept -> asQuarkusStores(routing, config, kept))
                 .orElseThrow(() -> new AuthenticationFailedException("the session has ended")));
     }
 
@@ -87,6 +87,13 @@ public class ServerSideTokens implements TokenStateManager {
             sessions.end(id);
             return null;
         });
+    }
+
+    private static AuthorizationCodeTokens asQuarkusStores(
+            RoutingContext routing, OidcTenantConfig config, Sessions.Tokens kept) {
+        AuthorizationCodeTokens tokens = new AuthorizationCodeTokens(
+                kept.idToken(), kept.accessToken(), kept.refreshToken(), kept.expiresIn(), kept.scope());
+        return kept.plain() ? OidcUtils.encryptTokens(routing, config, tokens) : tokens;
     }
 
     /** Quarkus removes the cookie after any failure here, unless the request no longer lists it as a session cookie. */

@@ -56,8 +56,9 @@ public class Sessions {
     @ConfigProperty(name = "penstock.session.absolute", defaultValue = "24h")
     Duration absolute;
 
-    /** What the identity provider gave for a session. */
-    public record Tokens(String idToken, String accessToken, String refreshToken, Long expiresIn, String scope) {}
+    /** What the identity provider gave for a session. `plain` tokens lack the encryption that Quarkus adds in the code flow. */
+    public record Tokens(
+            String idToken, String accessToken, String refreshToken, Long expiresIn, String scope, boolean plain) {}
 
     String open(Tokens tokens) {
         String id = secrets.token(32);
