@@ -96,6 +96,10 @@ func schemaBreaks(at string, old, now any) []string {
 	switch {
 	case isObject && stillObject:
 		for name, value := range oldObject {
+			// A description is prose; an attribute of that name is an object.
+			if _, prose := value.(string); prose && name == "description" {
+				continue
+			}
 			// An argument may stop being required.
 			if name != "required" || newObject["optional"] != true {
 				breaks = append(breaks, schemaBreaks(at+"/"+name, value, newObject[name])...)
