@@ -68,7 +68,7 @@ test('a protected stream cannot be deleted with the CLI', async () => {
 });
 
 test('the CLI lists the connections of the account and runs its benchmarks', async () => {
-  const connections = await newcomer.must('account', 'report', 'connections', '--json');
+  const connections = await newcomer.must('account', 'report', 'connections');
   expect(connections).toContain('NATS CLI');
   expect(connections).not.toContain('control-plane');
   await newcomer.must('bench', 'js', 'pub', 'async', 'b', '--create', '--msgs', '1000', '--no-progress');
