@@ -31,6 +31,11 @@ it('does not report a failed change as made', () => {
   expect(sentence('stream.updated', '/v1/accounts/a/streams/ORDERS')).toBe('Stream ORDERS changed');
 });
 
+it('names a renamed object by its new name', () => {
+  const details = { name: { from: 'Old', to: 'New' } };
+  expect(sentence('organization.updated', '/v1/orgs/org_1', details)).toBe('Organisation New changed');
+});
+
 it('shows names with and without escapes', () => {
   expect(sentence('stream.deleted', '/v1/accounts/a/streams/Auftr%C3%A4ge')).toBe('Stream Aufträge deleted');
   expect(sentence('stream.deleted', '/v1/accounts/a/streams/50%')).toBe('Stream 50% deleted');

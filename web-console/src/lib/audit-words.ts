@@ -13,6 +13,11 @@ function text(value: unknown): string | undefined {
   return typeof value === 'string' && value !== '' ? value : undefined;
 }
 
+/** A rename records the name as `{from, to}`. */
+function currentName(name: unknown): string | undefined {
+  return typeof name === 'object' && name !== null && 'to' in name ? text(name.to) : text(name);
+}
+
 function lastSegment(resource: string): string {
   const segment = resource.split('/').filter(Boolean).at(-1) ?? '';
   try {
@@ -45,6 +50,6 @@ export function auditWords(event: Event): AuditWords {
     const holder = personName(event, text(details.principal_id) ?? last);
     return { what, name: text(details.role) ?? last, did: `${did} ${verb === 'given' ? 'to' : 'from'} ${holder}` };
   }
-  const name = text(details.user) ?? text(details.name) ?? text(details.email) ?? personName(event, last);
+  const name = text(details.user) ?? currentName(details.name) ?? text(details.email) ?? personName(event, last);
   return { what, name, did };
 }

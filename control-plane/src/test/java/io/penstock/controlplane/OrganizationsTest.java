@@ -99,6 +99,18 @@ class OrganizationsTest extends ApiTest {
                 .isEqualTo("not_found");
     }
 
+    @Test
+    void auditLogNamesWhatWasChanged() {
+        Tenant tenant = Tenant.signedUp(base, "names");
+        tenant.api().patch("/v1/projects/" + tenant.project(), Map.of("description", "new"), "If-Match", "*");
+        tenant.api().patch(tenant.accountPath(), Map.of("description", "new"), "If-Match", "*");
+        for (String kind : new String[] {"project", "account"}) {
+            Answer events =
+                    tenant.api().get("/v1/orgs/" + tenant.org() + "/audit-events?filter[action]=" + kind + ".updated");
+            assertThat(events.text("data.0.details.name")).as(kind).isEqualTo("default");
+        }
+    }
+
     private static String invited(Tenant tenant) {
         String email = UUID.randomUUID() + "@members.test";
         tenant.api().post("/v1/orgs/" + tenant.org() + "/invitations", Map.of("email", email, "role", "viewer"));

@@ -129,7 +129,7 @@ public class AccountChanges {
             if (change.broker) {
                 touch(scope, row);
             }
-            audit.success(scope, "account.updated", "/v1/accounts/" + id, change.made);
+            audit.success(scope, "account.updated", "/v1/accounts/" + id, Audit.named(row.name, change.made));
             accounts.flush();
         }
         Outcome<AccountResource.Account> outcome = Outcome.changed(change.before, views.account(row));

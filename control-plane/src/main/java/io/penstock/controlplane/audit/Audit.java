@@ -13,6 +13,7 @@ import jakarta.enterprise.inject.IllegalProductException;
 import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
 import java.time.Clock;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -36,6 +37,13 @@ public class Audit {
 
     @Inject
     Clock clock;
+
+    /** The changed fields with the name of their object, so that a reader of the log need not look its id up. */
+    public static Map<String, Object> named(String name, Map<String, ?> changed) {
+        Map<String, Object> details = new HashMap<>(changed);
+        details.putIfAbsent("name", name);
+        return details;
+    }
 
     public void success(Scope scope, String action, String resource, Map<String, ?> details) {
         record(scope, action, resource, "success", details);

@@ -179,7 +179,11 @@ public class Issuing {
                 String code = failed instanceof ProblemException problem
                         ? problem.code().code()
                         : "unavailable";
-                audit.failure(scope, "credential.issued", "/v1/users/" + plan.user().id, Map.of("code", code));
+                audit.failure(
+                        scope,
+                        "credential.issued",
+                        "/v1/users/" + plan.user().id,
+                        Map.of("user", plan.user().name, "code", code));
                 return null;
             });
             throw failed;

@@ -105,7 +105,7 @@ public class Users {
         if (!changed.isEmpty()) {
             row.updatedAt = clock.instant();
             users.flush();
-            audit.success(scope, "user.updated", "/v1/users/" + id, changed);
+            audit.success(scope, "user.updated", "/v1/users/" + id, Audit.named(row.name, changed));
         }
         Outcome<CredentialViews.User> outcome = Outcome.changed(before, views.user(row));
         boolean disables = row.disabled && !before.disabled();

@@ -234,7 +234,7 @@ public class ProjectResource {
             accounts.list("projectId = ?1 and deletedAt is null order by id", id)
                     .forEach(account -> queue.touch(scope.orgId(), account.id));
         }
-        audit.success(scope, "project.updated", "/v1/projects/" + id, Map.of("changes", changes));
+        audit.success(scope, "project.updated", "/v1/projects/" + id, Map.of("name", row.name, "changes", changes));
         return Outcome.changed(before, view(row));
     }
 

@@ -131,7 +131,15 @@ public class Shares {
                 scope,
                 "share.created",
                 "/v1/shares/" + row.id,
-                Map.of("export_id", row.exportId, "target", row.targetPublicKey, "state", row.state));
+                Map.of(
+                        "name",
+                        row.exportName,
+                        "export_id",
+                        row.exportId,
+                        "target",
+                        row.targetPublicKey,
+                        "state",
+                        row.state));
         return Outcome.created(view(row));
     }
 
@@ -160,7 +168,7 @@ public class Shares {
                 scope,
                 "share.revoked",
                 "/v1/shares/" + id,
-                Map.of("export_id", row.exportId, "target", row.targetPublicKey));
+                Map.of("name", row.exportName, "export_id", row.exportId, "target", row.targetPublicKey));
         Outcome<ShareResource.Share> outcome = Outcome.deleted(before);
         return wasAccepted
                 ? outcome.affecting(Map.of("shares", 1L)).warning("Imports through this share stop at once.")
