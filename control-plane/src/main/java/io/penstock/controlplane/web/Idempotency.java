@@ -213,7 +213,11 @@ public class Idempotency {
 
     /** The next call with the key need not wait for the lease. */
     private void leaveOpen(Run run) {
-        lease(run, clock.instant());
+        // A renewal that is under way must not extend the lease after this has ended it.
+        synchronized (run) {
+            running.remove(run);
+            lease(run, clock.instant());
+        }
     }
 
     private void lease(Run run, Instant until) {
@@ -227,7 +231,11 @@ public class Idempotency {
     void renew() {
         for (Run run : running) {
             try {
-                lease(run, clock.instant().plus(LEASE));
+                synchronized (run) {
+                    if (running.contains(run)) {
+                        lease(run, clock.instant().plus(LEASE));
+                    }
+                }
             } catch (RuntimeException failed) {
                 LOG.warnf("the lease of an idempotent call was not renewed: %s", failed.toString());
             }
