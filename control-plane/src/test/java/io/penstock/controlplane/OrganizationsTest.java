@@ -103,7 +103,7 @@ class OrganizationsTest extends ApiTest {
     void auditLogNamesWhatWasChanged() {
         Tenant tenant = Tenant.signedUp(base, "names");
         tenant.api().patch("/v1/projects/" + tenant.project(), Map.of("description", "new"), "If-Match", "*");
-        tenant.api().patch(tenant.accountPath(), Map.of("description", "new"), "If-Match", "*");
+        tenant.api().patch(tenant.accountPath(), Map.of("deletion_protection", true), "If-Match", "*");
         for (String kind : new String[] {"project", "account"}) {
             Answer events =
                     tenant.api().get("/v1/orgs/" + tenant.org() + "/audit-events?filter[action]=" + kind + ".updated");
