@@ -234,8 +234,8 @@ class KeycloakTest extends ApiTest {
                 .toList();
         assertThat(ours).isNotEmpty().allSatisfy(line -> {
             assertThat(line)
-                    .containsIgnoringCase("; HttpOnly")
-                    .contains("; SameSite=Lax")
+                    .containsPattern("(?i); ?HttpOnly")
+                    .containsPattern("; ?SameSite=Lax")
                     .doesNotContain("eyJ");
             assertThat(line.substring(0, line.indexOf(';'))).hasSizeLessThan(80);
         });
