@@ -87,19 +87,7 @@ final class BatchCommit implements Incoming {
             byte[] block = changed != null ? changed : Arrays.copyOfRange(bytes, offset, offset + length);
             changed = Headers.append(block, COMMIT_LINE);
         }
-        if (changed != null) {
-            BatchRecord.add(out, message.subject(), changed, bytes, message.payloadOffset(), message.payloadLength());
-        } else {
-            BatchRecord.add(
-                    out,
-                    message.subject(),
-                    bytes,
-                    offset,
-                    length,
-                    bytes,
-                    message.payloadOffset(),
-                    message.payloadLength());
-        }
+        message.addToBatch(out, changed);
     }
 
     @Override

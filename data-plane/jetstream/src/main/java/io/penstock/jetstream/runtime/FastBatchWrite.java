@@ -1,7 +1,6 @@
 package io.penstock.jetstream.runtime;
 
 import io.penstock.jetstream.state.BatchPart;
-import io.penstock.jetstream.state.BatchRecord;
 import io.penstock.jetstream.state.ByteWriter;
 import io.penstock.jetstream.state.FastBatchRecord;
 import io.penstock.jetstream.state.StreamSet;
@@ -34,19 +33,7 @@ final class FastBatchWrite implements Incoming {
         int offset = message.headersOffset();
         int length = message.headersLength();
         byte[] changed = length == 0 ? null : BatchPart.withoutLevel(bytes, offset, length);
-        if (changed != null) {
-            BatchRecord.add(out, message.subject(), changed, bytes, message.payloadOffset(), message.payloadLength());
-        } else {
-            BatchRecord.add(
-                    out,
-                    message.subject(),
-                    bytes,
-                    offset,
-                    length,
-                    bytes,
-                    message.payloadOffset(),
-                    message.payloadLength());
-        }
+        message.addToBatch(out, changed);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.penstock.jetstream.runtime;
 
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.jetstream.state.BatchPart;
+import io.penstock.jetstream.state.BatchRecord;
 import io.penstock.jetstream.state.ByteWriter;
 import io.penstock.jetstream.state.LegacyHeaders;
 import io.penstock.jetstream.state.PublishResult;
@@ -176,5 +177,16 @@ final class PublishCommand implements Incoming {
 
     int payloadLength() {
         return record.length - payloadOffset;
+    }
+
+    /** Appends this message to the record of a batch; {@code newHeaders} replaces its headers unless it is null. */
+    void addToBatch(ByteWriter out, byte[] newHeaders) {
+        byte[] bytes = record();
+        if (newHeaders != null) {
+            BatchRecord.add(out, subject(), newHeaders, bytes, payloadOffset(), payloadLength());
+        } else {
+            BatchRecord.add(
+                    out, subject(), bytes, headersOffset(), headersLength(), bytes, payloadOffset(), payloadLength());
+        }
     }
 }
