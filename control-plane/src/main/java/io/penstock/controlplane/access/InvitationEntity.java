@@ -1,5 +1,6 @@
 package io.penstock.controlplane.access;
 
+import io.penstock.controlplane.tenancy.Principal;
 import io.penstock.controlplane.tenancy.Role;
 import io.penstock.controlplane.tenancy.TenantEntity;
 import jakarta.persistence.Column;
@@ -65,5 +66,9 @@ public class InvitationEntity extends TenantEntity {
 
     void state(InvitationState next) {
         state = next.code();
+    }
+
+    Principal.Kind inviterKind() {
+        return inviterId.startsWith("sa_") ? Principal.Kind.SERVICE_ACCOUNT : Principal.Kind.USER;
     }
 }

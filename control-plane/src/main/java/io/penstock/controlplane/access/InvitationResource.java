@@ -192,8 +192,7 @@ public class InvitationResource {
                 row.email,
                 row.role,
                 row.state(clock.instant()).code(),
-                new PrincipalRef(
-                        row.inviterId.startsWith("sa_") ? "service_account" : "user", row.inviterId, row.inviterName),
+                new PrincipalRef(row.inviterKind().code(), row.inviterId, row.inviterName),
                 row.createdAt,
                 row.expiresAt,
                 row.lastSentAt,

@@ -211,8 +211,7 @@ public class Invitations {
 
     /** The role of an accepted invitation is given by whoever invited. */
     private static Principal inviter(InvitationEntity row) {
-        Principal.Kind kind = row.inviterId.startsWith("sa_") ? Principal.Kind.SERVICE_ACCOUNT : Principal.Kind.USER;
-        return new Principal(kind, row.inviterId, "", null, row.inviterName, null);
+        return new Principal(row.inviterKind(), row.inviterId, "", null, row.inviterName, null);
     }
 
     /** With the row locked, so that of accepting twice, or accepting and revoking, one comes first. */
