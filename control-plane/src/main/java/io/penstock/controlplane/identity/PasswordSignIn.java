@@ -8,6 +8,7 @@ import jakarta.ws.rs.core.NewCookie;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpResponse;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
@@ -17,6 +18,8 @@ import org.jboss.logging.Logger;
 @Singleton
 public class PasswordSignIn {
     private static final Logger LOG = Logger.getLogger(PasswordSignIn.class);
+    /** Checking a password is slow on purpose. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private final ProviderClient provider;
     private final Sessions sessions;
@@ -39,7 +42,8 @@ public class PasswordSignIn {
         try {
             HttpResponse<String> answer = provider.post(
                     "token",
-                    Map.of("grant_type", "password", "scope", "openid", "username", email, "password", password));
+                    Map.of("grant_type", "password", "scope", "openid", "username", email, "password", password),
+                    TIMEOUT);
             if (answer.statusCode() != 200) {
                 LOG.warnf(
                         "the identity provider refused a sign-in after sign-up with status %d;"

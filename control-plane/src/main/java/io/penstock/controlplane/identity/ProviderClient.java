@@ -17,8 +17,6 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 @Singleton
 class ProviderClient {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
-    /** Checking a password is slow on purpose. */
-    private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(15);
 
     private final HttpClient http =
             HttpClient.newBuilder().connectTimeout(CONNECT_TIMEOUT).build();
@@ -33,12 +31,12 @@ class ProviderClient {
         this.credentials = "client_id=" + encode(clientId) + "&client_secret=" + encode(clientSecret);
     }
 
-    HttpResponse<String> post(String endpoint, Map<String, String> fields) throws IOException {
+    HttpResponse<String> post(String endpoint, Map<String, String> fields, Duration timeout) throws IOException {
         StringBuilder form = new StringBuilder(credentials);
         fields.forEach(
                 (name, value) -> form.append('&').append(name).append('=').append(encode(value)));
         HttpRequest request = HttpRequest.newBuilder(URI.create(serverUrl + "/protocol/openid-connect/" + endpoint))
-                .timeout(ANSWER_TIMEOUT)
+                .timeout(timeout)
                 .header("Content-Type", "application/x-www-form-urlencoded")
                 .POST(HttpRequest.BodyPublishers.ofString(form.toString()))
                 .build();

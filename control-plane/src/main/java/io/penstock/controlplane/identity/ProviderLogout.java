@@ -2,6 +2,7 @@ package io.penstock.controlplane.identity;
 
 import jakarta.inject.Singleton;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import org.jboss.logging.Logger;
 
@@ -9,6 +10,7 @@ import org.jboss.logging.Logger;
 @Singleton
 public class ProviderLogout {
     private static final Logger LOG = Logger.getLogger(ProviderLogout.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
     private final ProviderClient provider;
 
@@ -19,7 +21,7 @@ public class ProviderLogout {
     /** Best effort: the own session ends whatever the provider says. */
     void end(String refreshToken) {
         try {
-            int status = provider.post("logout", Map.of("refresh_token", refreshToken))
+            int status = provider.post("logout", Map.of("refresh_token", refreshToken), TIMEOUT)
                     .statusCode();
             if (status >= 300) {
                 LOG.warnf("the identity provider refused to end a session: status %d", status);
