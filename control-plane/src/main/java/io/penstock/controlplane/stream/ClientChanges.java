@@ -65,7 +65,8 @@ class ClientChanges {
             failing = false;
         } catch (RuntimeException failed) {
             if (!failing) {
-                LOG.warnf("changes of clients cannot be fetched, trying on: %s", failed.toString());
+                LOG.warnf(
+                        "cannot fetch audit events of clients from account-service, will retry: %s", failed.toString());
             }
             failing = true;
         }
