@@ -19,7 +19,6 @@ import java.net.URI;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +46,7 @@ public class HttpAccountService implements AccountService {
 
     @PostConstruct
     void connect() {
-        http = new SignedHttp(url, new Statements(Base64.getDecoder().decode(secret.trim()), json), json, clock);
+        http = new SignedHttp(new SignedRequests(url, secret, clock), json);
     }
 
     @Override

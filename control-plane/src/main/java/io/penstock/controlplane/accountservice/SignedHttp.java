@@ -6,58 +6,30 @@ import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.ProblemException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.time.Clock;
 import java.time.Duration;
+import java.util.Map;
 import org.jboss.logging.Logger;
 
 /** One signed JSON call. Refusals become problems of our own; what may pass by itself becomes an I/O failure. */
 final class SignedHttp {
     private static final Logger LOG = Logger.getLogger(SignedHttp.class);
-    private static final String BASE = "/internal/v1";
-    private static final Duration CONNECT = Duration.ofSeconds(2);
     private static final Duration ANSWER = Duration.ofSeconds(8);
 
-    private final HttpClient http = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(CONNECT)
-            .build();
-    private final URI url;
-    private final Statements statements;
+    private final SignedRequests requests;
     private final ObjectMapper json;
-    private final Clock clock;
 
-    SignedHttp(URI url, Statements statements, ObjectMapper json, Clock clock) {
-        this.url = url;
-        this.statements = statements;
+    SignedHttp(SignedRequests requests, ObjectMapper json) {
+        this.requests = requests;
         this.json = json;
-        this.clock = clock;
     }
 
     JsonNode call(AccountService.Reason why, String method, String path, JsonNode body) {
-        byte[] bytes = body == null ? new byte[0] : body.toString().getBytes(StandardCharsets.UTF_8);
-        String fullPath = BASE + path;
-        HttpRequest.Builder request = HttpRequest.newBuilder(url.resolve(fullPath))
-                .timeout(ANSWER)
-                .header("Accept", "application/json")
-                .header("X-Request-Id", why.requestId())
-                .header(
-                        "Penstock-Statement",
-                        statements.sign(why, method, fullPath.replaceAll("\\?.*", ""), bytes, clock.instant()))
-                .method(
-                        method,
-                        body == null
-                                ? HttpRequest.BodyPublishers.noBody()
-                                : HttpRequest.BodyPublishers.ofByteArray(bytes));
-        if (body != null) {
-            request.header("Content-Type", "application/json");
-        }
+        byte[] bytes = body == null ? null : body.toString().getBytes(StandardCharsets.UTF_8);
         try {
-            HttpResponse<byte[]> answer = http.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+            HttpResponse<byte[]> answer =
+                    requests.send(why, method, path, Map.of("Accept", "application/json"), bytes, ANSWER);
             JsonNode content = answer.body().length == 0 ? json.createObjectNode() : json.readTree(answer.body());
             if (answer.statusCode() < 300) {
                 return content;
@@ -65,9 +37,6 @@ final class SignedHttp {
             throw refused(why, answer.statusCode(), content);
         } catch (IOException unreachable) {
             throw new UncheckedIOException("account-service does not answer", unreachable);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw ProblemException.of(ErrorCode.UNAVAILABLE, "The call was interrupted.");
         }
     }
 

@@ -59,7 +59,11 @@ public enum Permission {
     /** Read payloads: messages, KV entries, contents of objects. */
     MESSAGES_READ,
     /** Write payloads: messages, KV entries, contents of objects. */
-    MESSAGES_WRITE;
+    MESSAGES_WRITE,
+    /** See the subscription, usage, invoices, credits, budgets and billing details. */
+    BILLING_READ,
+    /** Change the plan, budgets and billing details, and pay invoices. */
+    BILLING_WRITE;
 
     private final String code;
 

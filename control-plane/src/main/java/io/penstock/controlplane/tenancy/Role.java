@@ -2,6 +2,8 @@ package io.penstock.controlplane.tenancy;
 
 import static io.penstock.controlplane.tenancy.Permission.ACCOUNTS_READ;
 import static io.penstock.controlplane.tenancy.Permission.AUDIT_READ;
+import static io.penstock.controlplane.tenancy.Permission.BILLING_READ;
+import static io.penstock.controlplane.tenancy.Permission.BILLING_WRITE;
 import static io.penstock.controlplane.tenancy.Permission.CONSUMERS_WRITE;
 import static io.penstock.controlplane.tenancy.Permission.CREDENTIALS_WRITE;
 import static io.penstock.controlplane.tenancy.Permission.KV_WRITE;
@@ -30,7 +32,7 @@ public enum Role {
     DEVELOPER,
     /** Looks, touches nothing, and sees no payload and no audit log. */
     VIEWER,
-    /** Sees what costs money. */
+    /** Plan, usage, invoices, budgets and payment. */
     BILLING;
 
     private static final Map<Role, Set<Permission>> HELD = held();
@@ -40,6 +42,7 @@ public enum Role {
         Arrays.stream(Permission.values()).filter(one -> !one.changes()).forEach(viewer::add);
         viewer.remove(MESSAGES_READ);
         viewer.remove(AUDIT_READ);
+        viewer.remove(BILLING_READ);
         EnumSet<Permission> developer = EnumSet.copyOf(viewer);
         developer.addAll(EnumSet.of(MESSAGES_READ, MESSAGES_WRITE, CREDENTIALS_WRITE));
         developer.addAll(EnumSet.of(STREAMS_WRITE, CONSUMERS_WRITE, KV_WRITE, OBJECTS_WRITE));
@@ -48,7 +51,7 @@ public enum Role {
                 ADMIN, Set.copyOf(EnumSet.complementOf(EnumSet.of(ORGANIZATION_WRITE))),
                 DEVELOPER, Set.copyOf(developer),
                 VIEWER, Set.copyOf(viewer),
-                BILLING, Set.of(ORGANIZATION_READ, PROJECTS_READ, ACCOUNTS_READ));
+                BILLING, Set.of(ORGANIZATION_READ, PROJECTS_READ, ACCOUNTS_READ, BILLING_READ, BILLING_WRITE));
     }
 
     public Set<Permission> permissions() {

@@ -18,6 +18,10 @@ public enum ErrorCode {
     TOKEN_EXPIRED(401, "The API token expired"),
     /** The API token was revoked, replaced or disabled, or its owner is gone. */
     TOKEN_REVOKED(401, "The API token was revoked"),
+    /** An overdue invoice restricts the organisation. */
+    PAYMENT_REQUIRED(402, "An invoice is overdue"),
+    /** The card was declined, or the charge failed otherwise. */
+    PAYMENT_FAILED(402, "The payment failed"),
     /** The call changes something and does not prove that it comes from this site. */
     CSRF_FAILED(403, "The call does not come from this site"),
     /** The own role does not allow it. */
@@ -44,6 +48,10 @@ public enum ErrorCode {
     DELETION_PROTECTED(409, "It is protected from deletion"),
     /** The limit would be lower than what is in use. */
     LIMIT_BELOW_USAGE(409, "Limit is below current usage"),
+    /** The organisation would have more than its plan allows. */
+    PLAN_LIMIT_EXCEEDED(409, "The plan's limit would be exceeded"),
+    /** The organisation has more than the plan it asks for allows. */
+    PLAN_NOT_FEASIBLE(409, "The organisation does not fit into the plan"),
     /** Not possible in the present state. */
     STATE_CONFLICT(409, "Not possible in the present state"),
     /** Another change of the same thing is running. */

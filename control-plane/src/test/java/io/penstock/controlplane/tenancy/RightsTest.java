@@ -43,6 +43,8 @@ class RightsTest {
             objects:write o a d
             messages:read o a d
             messages:write o a d
+            billing:read o a b
+            billing:write o a b
             """;
 
     @Test

@@ -38,7 +38,11 @@ public class QuickProfile implements QuarkusTestProfile {
     @Override
     public Set<Class<?>> getEnabledAlternatives() {
         return Set.of(
-                TestingIdentity.class, TestingUserDirectory.class, TestingAccountService.class, TestingBroker.class);
+                TestingIdentity.class,
+                TestingUserDirectory.class,
+                TestingAccountService.class,
+                TestingBroker.class,
+                TestingBilling.class);
     }
 
     @Override
