@@ -13,6 +13,7 @@
   <name>Penstock account-service</name>
   <modules>
     <module>claims</module>
+    <module>statement</module>
     <module>service</module>
   </modules>
 </project>

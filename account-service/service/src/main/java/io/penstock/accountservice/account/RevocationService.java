@@ -2,7 +2,6 @@ package io.penstock.accountservice.account;
 
 import io.penstock.accountservice.audit.AuditLog;
 import io.penstock.accountservice.problem.ProblemException;
-import io.penstock.accountservice.statement.Statement;
 import io.penstock.accountservice.store.AccountEntity;
 import io.penstock.accountservice.store.Accounts;
 import io.penstock.accountservice.store.Issuances;
@@ -10,6 +9,7 @@ import io.penstock.accountservice.store.RevocationEvent;
 import io.penstock.accountservice.store.Revocations;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeys;
+import io.penstock.statement.Statement;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;

@@ -1,5 +1,6 @@
 package io.penstock.accountservice.statement;
 
+import io.penstock.statement.Statement;
 import jakarta.enterprise.context.RequestScoped;
 
 /** The verified statement of the request being served. */

@@ -2,13 +2,15 @@ package io.penstock.accountservice.statement;
 
 import io.penstock.accountservice.config.ServiceConfig;
 import io.penstock.accountservice.problem.ProblemException;
+import io.penstock.statement.StatementRejectedException;
+import io.penstock.statement.StatementSecret;
+import io.penstock.statement.StatementSigner;
+import io.penstock.statement.StatementVerifier;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.ws.rs.container.ContainerRequestContext;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.time.Clock;
-import java.util.Base64;
-import java.util.Set;
 import org.jboss.logging.Logger;
 import org.jboss.resteasy.reactive.server.ServerRequestFilter;
 
@@ -16,20 +18,18 @@ import org.jboss.resteasy.reactive.server.ServerRequestFilter;
 @ApplicationScoped
 class StatementFilter {
     private static final Logger LOG = Logger.getLogger(StatementFilter.class);
-    private static final String HEADER = "Penstock-Statement";
-    private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD");
 
     private final StatementVerifier verifier;
-    private final ReplayGuard replays;
     private final CurrentStatement current;
     private final Clock clock;
 
     StatementFilter(ServiceConfig config, CurrentStatement current, Clock clock) {
         ServiceConfig.Statement settings = config.statement();
         this.verifier = new StatementVerifier(
-                Base64.getDecoder().decode(settings.secret().strip()), settings.maxAge(), settings.clockSkew());
-        this.replays =
-                new ReplayGuard(settings.maxAge().plus(settings.clockSkew().multipliedBy(2)));
+                "control-plane",
+                StatementSecret.parse("penstock.statement.secret", settings.secret()),
+                settings.maxAge(),
+                settings.clockSkew());
         this.current = current;
         this.clock = clock;
     }
@@ -38,18 +38,14 @@ class StatementFilter {
     void check(ContainerRequestContext context) throws IOException {
         byte[] body = context.hasEntity() ? context.getEntityStream().readAllBytes() : new byte[0];
         context.setEntityStream(new ByteArrayInputStream(body));
-        String token = context.getHeaderString(HEADER);
+        String token = context.getHeaderString(StatementSigner.HEADER);
         StatementVerifier.Request request = new StatementVerifier.Request(
                 context.getMethod(),
                 context.getUriInfo().getRequestUri().getRawPath(),
                 context.getUriInfo().getRequestUri().getRawQuery(),
                 body);
         try {
-            Statement statement = verifier.verify(token, request, clock.instant());
-            if (!SAFE_METHODS.contains(request.method()) && !replays.firstUse(token, clock.instant())) {
-                throw new StatementRejectedException("statement_replayed", "the statement was used before");
-            }
-            current.set(statement);
+            current.set(verifier.verify(token, request, clock.instant()));
         } catch (StatementRejectedException e) {
             LOG.warnf("refused %s %s: %s", request.method(), request.path(), e.getMessage());
             throw ProblemException.unauthorized(e.code(), e.getMessage());

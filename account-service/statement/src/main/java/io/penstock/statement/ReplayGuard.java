@@ -1,4 +1,4 @@
-package io.penstock.accountservice.statement;
+package io.penstock.statement;
 
 import java.time.Duration;
 import java.time.Instant;

@@ -1,4 +1,4 @@
-package io.penstock.accountservice.statement;
+package io.penstock.statement;
 
 import com.nimbusds.jose.JOSEException;
 import com.nimbusds.jose.JWSAlgorithm;
@@ -13,22 +13,24 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Map;
+import java.util.Set;
 
 /**
- * Checks that a signed statement belongs to exactly this request: method, path and body.
+ * Checks that a signed statement belongs to exactly this request: method, path and body. The statement of a change is accepted once.
  *
- * <p>Claims: {@code iss} "control-plane", {@code sub} who, {@code act} what, {@code htm} method, {@code htu} path (with
+ * <p>Claims: {@code iss} the calling service, {@code sub} who, {@code act} what, {@code htm} method, {@code htu} path (with
  * the query when the request has one and the signer binds it), {@code bsh} base64url SHA-256 of the body, {@code rid}
  * request id, {@code iat}, {@code exp}.
  */
-final class StatementVerifier {
-    private static final String ISSUER = "control-plane";
-    private static final int SECRET_LENGTH = 32;
+public final class StatementVerifier {
+    private static final Set<String> SAFE_METHODS = Set.of("GET", "HEAD");
     private static final int MAX_LENGTH = 8192;
 
+    private final String issuer;
     private final byte[] secret;
     private final Duration maxAge;
     private final Duration skew;
+    private final ReplayGuard replays;
 
     /**
      * What of a request is signed.
@@ -36,30 +38,32 @@ final class StatementVerifier {
      * @param path raw path without the query
      * @param query raw query, or null
      */
-    record Request(String method, String path, String query, byte[] body) {}
+    public record Request(String method, String path, String query, byte[] body) {}
 
-    StatementVerifier(byte[] secret, Duration maxAge, Duration skew) {
-        if (secret.length != SECRET_LENGTH) {
-            throw new IllegalArgumentException(
-                    "penstock.statement.secret must be 32 bytes in base64, it is " + secret.length);
-        }
-        this.secret = secret.clone();
+    public StatementVerifier(String issuer, StatementSecret secret, Duration maxAge, Duration skew) {
+        this.issuer = issuer;
+        this.secret = secret.bytes();
         this.maxAge = maxAge;
         this.skew = skew;
+        this.replays = new ReplayGuard(maxAge.plus(skew.multipliedBy(2)));
     }
 
-    Statement verify(String token, Request request, Instant now) throws StatementRejectedException {
+    public Statement verify(String token, Request request, Instant now) throws StatementRejectedException {
         if (token == null || token.isEmpty()) {
             throw new StatementRejectedException("statement_missing", "the request carries no Penstock-Statement");
         }
         Map<String, Object> claims = authentic(token);
         try {
-            require(ISSUER.equals(JSONObjectUtils.getString(claims, "iss")), "another issuer");
+            require(issuer.equals(JSONObjectUtils.getString(claims, "iss")), "another issuer");
             checkTimes(claims, now);
             require(request.method().equals(JSONObjectUtils.getString(claims, "htm")), "another method");
             checkPath(JSONObjectUtils.getString(claims, "htu"), request);
             require(bodyHash(request.body()).equals(JSONObjectUtils.getString(claims, "bsh")), "another body");
-            return new Statement(text(claims, "sub"), text(claims, "act"), text(claims, "rid"));
+            Statement statement = new Statement(text(claims, "sub"), text(claims, "act"), text(claims, "rid"));
+            if (!SAFE_METHODS.contains(request.method()) && !replays.firstUse(token, now)) {
+                throw new StatementRejectedException("statement_replayed", "the statement was used before");
+            }
+            return statement;
         } catch (ParseException e) {
             throw new StatementRejectedException("statement_invalid", "a claim of the statement has the wrong type");
         }

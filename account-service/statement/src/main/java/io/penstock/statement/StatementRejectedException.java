@@ -1,7 +1,7 @@
-package io.penstock.accountservice.statement;
+package io.penstock.statement;
 
 /** A statement that does not hold. */
-final class StatementRejectedException extends Exception {
+public final class StatementRejectedException extends Exception {
     private static final long serialVersionUID = 1L;
 
     private final String code;
@@ -11,7 +11,7 @@ final class StatementRejectedException extends Exception {
         this.code = code;
     }
 
-    String code() {
+    public String code() {
         return code;
     }
 }

@@ -1,4 +1,4 @@
-package io.penstock.accountservice.statement;
+package io.penstock.statement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
