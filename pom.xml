@@ -21,6 +21,7 @@
     <module>account-service</module>
     <module>data-plane</module>
     <module>control-plane</module>
+    <module>billing</module>
     <module>local-stack</module>
   </modules>
 
@@ -83,6 +84,11 @@
       <dependency>
         <groupId>io.penstock</groupId>
         <artifactId>penstock-claims</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.penstock</groupId>
+        <artifactId>penstock-statement</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -1,0 +1,42 @@
+package io.penstock.billing.customer;
+
+import io.penstock.billing.web.Etags;
+import java.util.List;
+
+/** A customer's billing details as the API shows them. */
+record BillingProfile(
+        String legalName,
+        String addressLine1,
+        String addressLine2,
+        String postalCode,
+        String city,
+        String region,
+        String country,
+        String taxId,
+        TaxStatus taxStatus,
+        String poNumber,
+        List<String> emails,
+        String currency,
+        boolean currencyFixed,
+        boolean complete,
+        String etag) {
+
+    static BillingProfile of(Customer customer) {
+        return new BillingProfile(
+                customer.legalName,
+                customer.addressLine1,
+                customer.addressLine2,
+                customer.postalCode,
+                customer.city,
+                customer.region,
+                customer.country,
+                customer.taxId,
+                customer.taxStatus,
+                customer.poNumber,
+                customer.emails,
+                customer.currency,
+                customer.currencyFixed,
+                customer.hasCompleteProfile(),
+                Etags.of(customer.profileVersion));
+    }
+}

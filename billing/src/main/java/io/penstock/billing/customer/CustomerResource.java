@@ -1,0 +1,77 @@
+package io.penstock.billing.customer;
+
+import io.penstock.billing.customer.CustomerChanged.Change;
+import io.penstock.billing.store.Transactions;
+import io.penstock.billing.web.Bodies;
+import io.penstock.billing.web.Etags;
+import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.enterprise.event.Event;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.HeaderParam;
+import jakarta.ws.rs.PUT;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Response;
+
+/** An organisation's directory entry and billing profile. */
+@Path("/internal/v1")
+@Produces("application/json")
+@RunOnVirtualThread
+public class CustomerResource {
+    private final Transactions transactions;
+    private final Directory directory;
+    private final Customers customers;
+    private final Currencies currencies;
+    private final Bodies bodies;
+    private final Event<CustomerChanged> changes;
+
+    CustomerResource(
+            Transactions transactions,
+            Directory directory,
+            Customers customers,
+            Currencies currencies,
+            Bodies bodies,
+            Event<CustomerChanged> changes) {
+        this.transactions = transactions;
+        this.directory = directory;
+        this.customers = customers;
+        this.currencies = currencies;
+        this.bodies = bodies;
+        this.changes = changes;
+    }
+
+    @PUT
+    @Path("/orgs/{org}")
+    public void putEntry(@PathParam("org") String org, byte[] body) {
+        directory.put(org, bodies.read(body, DirectoryEntry.class));
+    }
+
+    @GET
+    @Path("/orgs/{org}/billing-profile")
+    public Response getProfile(@PathParam("org") String org) {
+        BillingProfile profile = transactions.tenant(org, () -> BillingProfile.of(customers.get(org)));
+        return Etags.answer(profile, profile.etag());
+    }
+
+    @PUT
+    @Path("/orgs/{org}/billing-profile")
+    public Response putProfile(@PathParam("org") String org, @HeaderParam("If-Match") String ifMatch, byte[] body) {
+        ProfileForm form = bodies.read(body, ProfileForm.class);
+        BillingProfile profile = transactions.change(org, () -> {
+            Customer customer = customers.get(org);
+            BillingProfile before = BillingProfile.of(customer);
+            Etags.check(ifMatch, before.etag());
+            form.writeTo(customer, currencies.offered());
+            if (!customer.currency.equals(before.currency())) {
+                changes.fire(new CustomerChanged(customer, Change.CURRENCY));
+            }
+            if (!BillingProfile.of(customer).equals(before)) {
+                customer.profileVersion++;
+                changes.fire(new CustomerChanged(customer, Change.PROFILE));
+            }
+            return BillingProfile.of(customer);
+        });
+        return Etags.answer(profile, profile.etag());
+    }
+}

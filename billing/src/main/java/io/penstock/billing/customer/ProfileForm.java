@@ -1,0 +1,80 @@
+package io.penstock.billing.customer;
+
+import io.penstock.billing.web.Problem;
+import io.penstock.billing.web.Texts;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/** The writable fields of a billing profile. A missing currency keeps the present one; other fields are cleared. */
+record ProfileForm(
+        String legalName,
+        String addressLine1,
+        String addressLine2,
+        String postalCode,
+        String city,
+        String region,
+        String country,
+        String taxId,
+        String poNumber,
+        List<String> emails,
+        String currency) {
+
+    private static final int MAX_LINE = 200;
+    private static final int MAX_CODE = 64;
+    private static final int MAX_EMAILS = 5;
+    private static final Set<String> COUNTRIES = Locale.getISOCountries(Locale.IsoCountryCode.PART1_ALPHA2);
+    private static final Pattern TAX_ID = Pattern.compile("[A-Z0-9][A-Z0-9 ./&+*-]{3,}");
+
+    /** Throws on the first field that is not allowed; the caller's transaction then undoes the rest. */
+    void writeTo(Customer customer, List<String> currencies) {
+        customer.legalName = Texts.line("legal_name", legalName, MAX_LINE);
+        customer.addressLine1 = Texts.line("address_line1", addressLine1, MAX_LINE);
+        customer.addressLine2 = Texts.line("address_line2", addressLine2, MAX_LINE);
+        customer.postalCode = Texts.line("postal_code", postalCode, MAX_CODE);
+        customer.city = Texts.line("city", city, MAX_LINE);
+        customer.region = Texts.line("region", region, MAX_LINE);
+        customer.poNumber = Texts.line("po_number", poNumber, MAX_CODE);
+        customer.emails = Texts.emails("emails", emails, MAX_EMAILS);
+        writeTaxFields(customer);
+        writeCurrency(customer, currencies);
+    }
+
+    private void writeTaxFields(Customer customer) {
+        String newCountry = code("country", country);
+        if (newCountry != null && !COUNTRIES.contains(newCountry)) {
+            throw Problem.invalid("country", "a two-letter code of ISO 3166 is needed, such as DE, GB or US");
+        }
+        String newTaxId = code("tax_id", taxId);
+        if (newTaxId != null && !TAX_ID.matcher(newTaxId).matches()) {
+            throw Problem.invalid("tax_id", "at least four letters or digits are needed, such as DE123456789");
+        }
+        if (!Objects.equals(newTaxId, customer.taxId) || !Objects.equals(newCountry, customer.country)) {
+            customer.taxStatus = newTaxId == null ? TaxStatus.NONE : TaxStatus.UNVERIFIED;
+        }
+        customer.country = newCountry;
+        customer.taxId = newTaxId;
+    }
+
+    private void writeCurrency(Customer customer, List<String> currencies) {
+        String wanted = code("currency", currency);
+        if (wanted == null || wanted.equals(customer.currency)) {
+            return;
+        }
+        if (!currencies.contains(wanted)) {
+            throw Problem.invalid("currency", "one of " + String.join(", ", currencies));
+        }
+        if (customer.currencyFixed) {
+            throw Problem.invalid(
+                    "currency", "it stays " + customer.currency + " after the first paid plan, invoice or credit");
+        }
+        customer.currency = wanted;
+    }
+
+    private static String code(String field, String text) {
+        String clean = Texts.line(field, text, MAX_CODE);
+        return clean == null ? null : clean.toUpperCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,48 @@
+package io.penstock.billing.store;
+
+import io.quarkus.narayana.jta.QuarkusTransaction;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.util.function.Supplier;
+
+/**
+ * Starts every transaction and sets what row-level security lets it see. A call inside another one is a separate
+ * transaction on a second connection.
+ */
+@ApplicationScoped
+public class Transactions {
+    private final Sql sql;
+
+    Transactions(Sql sql) {
+        this.sql = sql;
+    }
+
+    /** Sees the rows of one organisation. */
+    public <T> T tenant(String orgId, Supplier<T> work) {
+        return run("app.org_id", orgId, work);
+    }
+
+    /** As {@link #tenant}, holding the organisation's lock. */
+    public <T> T change(String orgId, Supplier<T> work) {
+        return tenant(orgId, () -> {
+            lock(orgId);
+            return work.get();
+        });
+    }
+
+    /** Sees all rows: for background work and staff. */
+    public <T> T worker(Supplier<T> work) {
+        return run("app.worker", "on", work);
+    }
+
+    /** Serialises an organisation's changes until the current transaction ends. Take it before reading their basis. */
+    public void lock(String orgId) {
+        sql.first("select pg_advisory_xact_lock(hashtextextended(?, 0))", row -> true, orgId);
+    }
+
+    private <T> T run(String setting, String value, Supplier<T> work) {
+        return QuarkusTransaction.requiringNew().call(() -> {
+            sql.first("select set_config(?, ?, true)", row -> true, setting, value);
+            return work.get();
+        });
+    }
+}

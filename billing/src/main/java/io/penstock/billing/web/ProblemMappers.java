@@ -1,0 +1,57 @@
+package io.penstock.billing.web;
+
+import jakarta.ws.rs.WebApplicationException;
+import jakarta.ws.rs.core.Response;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import org.jboss.logging.Logger;
+import org.jboss.resteasy.reactive.server.ServerExceptionMapper;
+
+/** Answers every failure as problem+json. The text of an unexpected one stays in the log. */
+class ProblemMappers {
+    private static final Logger LOG = Logger.getLogger(ProblemMappers.class);
+
+    /** SQLSTATE prefixes of failures that a retry can overcome: connection, rollback, resources, lock, shutdown. */
+    private static final List<String> TRANSIENT_STATES = List.of("08", "40", "53", "55P03", "57");
+
+    record Body(int status, String code, String detail, Map<String, ?> params, List<Problem.FieldError> errors) {}
+
+    @ServerExceptionMapper
+    Response problem(Problem problem) {
+        return Response.status(problem.status())
+                .type("application/problem+json")
+                .entity(new Body(
+                        problem.status(), problem.code(), problem.getMessage(), problem.params(), problem.errors()))
+                .build();
+    }
+
+    @ServerExceptionMapper
+    Response http(WebApplicationException failure) {
+        int status = failure.getResponse().getStatus();
+        return problem(
+                status == 404
+                        ? Problem.notFound("There is no such thing.")
+                        : Problem.of(400, "invalid_request", "The request cannot be understood."));
+    }
+
+    @ServerExceptionMapper
+    Response unexpected(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof Problem problem) {
+                return problem(problem);
+            }
+            if (cause instanceof SQLException sql && isTransient(sql.getSQLState())) {
+                LOG.warnf("the database is not available: %s", sql.toString());
+                return problem(Problem.unavailable("Billing is not available at the moment. Try again."));
+            }
+        }
+        LOG.error("a request failed", failure);
+        return problem(Problem.of(500, "internal", "Billing failed."));
+    }
+
+    /** The connection pool's own failures have no state. */
+    private static boolean isTransient(String state) {
+        return state == null || TRANSIENT_STATES.stream().anyMatch(state::startsWith);
+    }
+}

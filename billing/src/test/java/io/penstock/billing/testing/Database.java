@@ -1,0 +1,57 @@
+package io.penstock.billing.testing;
+
+import io.quarkus.test.common.QuarkusTestResourceLifecycleManager;
+import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.Map;
+import org.eclipse.microprofile.config.ConfigProvider;
+
+/** A real PostgreSQL with the roles of production, shared by all tests. */
+public final class Database implements QuarkusTestResourceLifecycleManager {
+    private static final String PASSWORD = "test-only";
+
+    private EmbeddedPostgres postgres;
+
+    @Override
+    public Map<String, String> start() {
+        try {
+            postgres = EmbeddedPostgres.builder()
+                    .setPGStartupWait(Duration.ofMinutes(2))
+                    .start();
+            try (Connection admin = postgres.getPostgresDatabase().getConnection();
+                    Statement statement = admin.createStatement()) {
+                statement.execute(Files.readString(Path.of("src/main/sql/roles.sql"))
+                        .replaceAll(":'\\w+_password'", "'" + PASSWORD + "'"));
+            }
+            return Map.of(
+                    "quarkus.datasource.jdbc.url", "jdbc:postgresql://127.0.0.1:" + postgres.getPort() + "/postgres",
+                    "quarkus.datasource.password", PASSWORD,
+                    "quarkus.flyway.password", PASSWORD);
+        } catch (IOException | SQLException failed) {
+            throw new IllegalStateException("the test database does not start", failed);
+        }
+    }
+
+    /** A connection outside the pool, as {@code billing_app}, {@code billing_owner} or the superuser {@code postgres}. */
+    public static Connection connect(String role) throws SQLException {
+        String url = ConfigProvider.getConfig().getValue("quarkus.datasource.jdbc.url", String.class);
+        return DriverManager.getConnection(url + "?currentSchema=billing", role, PASSWORD);
+    }
+
+    @Override
+    public void stop() {
+        try {
+            postgres.close();
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+}
