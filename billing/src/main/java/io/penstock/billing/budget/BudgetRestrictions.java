@@ -1,0 +1,29 @@
+package io.penstock.billing.budget;
+
+import io.penstock.billing.store.Sql;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.util.List;
+
+/** Reads what budgets and the capped allowance restrict, in the caller's transaction. */
+@ApplicationScoped
+public class BudgetRestrictions {
+    private final Sql sql;
+
+    BudgetRestrictions(Sql sql) {
+        this.sql = sql;
+    }
+
+    /** Several may name the same project, or none. The strictest applies. */
+    public List<BudgetRestriction> of(String orgId) {
+        return sql.list(
+                """
+                select project_id, action, 'budget_exceeded' from budget where org_id = ? and enforced
+                union
+                select null, 'STOP_PUBLISH', 'allowance_used' from budget_watch where org_id = ? and allowance_used
+                order by 1, 2, 3
+                """,
+                row -> new BudgetRestriction(row.getString(1), Action.valueOf(row.getString(2)), row.getString(3)),
+                orgId,
+                orgId);
+    }
+}

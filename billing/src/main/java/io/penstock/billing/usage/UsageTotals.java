@@ -1,0 +1,240 @@
+package io.penstock.billing.usage;
+
+import static java.time.temporal.ChronoUnit.HOURS;
+
+import io.penstock.billing.clock.BillingClock;
+import io.penstock.billing.store.Sql;
+import io.penstock.billing.web.Problem;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.math.BigInteger;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Reads an organisation's usage, in the caller's transaction. Ranges include their start and exclude their end. An
+ * hour that a range covers in part is divided by time, so adjacent ranges add up exactly.
+ */
+@ApplicationScoped
+public class UsageTotals {
+    /** The cut-off that includes all usage. */
+    public static final Instant EVERYTHING = Instant.parse("9999-01-01T00:00:00Z");
+
+    private static final Duration HOUR = Duration.ofHours(1);
+    private static final int PERCENTILE = 95;
+    private static final Pattern CURSOR = Pattern.compile("(\\d{1,11}):([\\w-]{1,128})");
+    private static final String ROWS =
+            " from usage_hour where org_id = ? and hour >= ? and hour < ? and after_cut_off < ? ";
+
+    private final Sql sql;
+    private final BillingClock clock;
+
+    /**
+     * How far an organisation's usage has come. The numbers only rise.
+     *
+     * @param updatedAt null before its first usage
+     */
+    public record Mark(long revision, BigInteger egressBytes, Instant updatedAt) {}
+
+    UsageTotals(Sql sql, BillingClock clock) {
+        this.sql = sql;
+        this.clock = clock;
+    }
+
+    /**
+     * Separates the usage ingested so far from all later usage. Store the result: reading with it always gives the
+     * same quantities. Intake for the organisation waits until the current transaction ends.
+     */
+    public Instant cutOff(String orgId) {
+        return sql.first("""
+                        insert into usage_org as o (org_id, cut_off) values (?, ?)
+                        on conflict (org_id) do update
+                        set cut_off = greatest(excluded.cut_off, o.cut_off + interval '1 millisecond')
+                        returning cut_off
+                        """, row -> Sql.instant(row, "cut_off"), orgId, clock.now()).orElseThrow();
+    }
+
+    /**
+     * The sums, and the 95th percentile of the hourly connections over all hours of the range.
+     *
+     * @param cutOff a result of {@link #cutOff}, or {@link #EVERYTHING}
+     */
+    public Usage between(String orgId, Instant from, Instant to, Instant cutOff) {
+        if (!from.isBefore(to)) {
+            return Usage.NONE;
+        }
+        Instant firstWhole = ceiling(from);
+        Instant lastPart = to.truncatedTo(HOURS);
+        Usage total = Usage.NONE;
+        if (firstWhole.isBefore(lastPart)) {
+            total = sql.first(
+                            "select max(connections_max) connections_max, " + UsageColumns.SUMS + ROWS,
+                            UsageColumns::read,
+                            orgId,
+                            firstWhole,
+                            lastPart,
+                            cutOff)
+                    .orElseThrow();
+        }
+        if (from.isBefore(firstWhole)) {
+            total = total.plus(partOfHour(orgId, from.truncatedTo(HOURS), from, to, cutOff));
+        }
+        if (lastPart.isBefore(to) && !lastPart.isBefore(firstWhole)) {
+            total = total.plus(partOfHour(orgId, lastPart, from, to, cutOff));
+        }
+        return total.connections() == 0 ? total : total.withConnections(percentile(orgId, from, to, cutOff));
+    }
+
+    private Usage partOfHour(String orgId, Instant hour, Instant from, Instant to, Instant cutOff) {
+        return sql
+                .list(
+                        "select max(connections_max) connections_max, " + UsageColumns.SUMS + ROWS
+                                + "group by account_id",
+                        UsageColumns::read,
+                        orgId,
+                        hour,
+                        hour.plus(HOUR),
+                        cutOff)
+                .stream()
+                .map(usage -> within(usage, hour, from, to))
+                .reduce(Usage.NONE, Usage::plus);
+    }
+
+    /** By nearest rank. An hour's value is the sum of the accounts' maxima, and zero without usage. */
+    private long percentile(String orgId, Instant from, Instant to, Instant cutOff) {
+        Instant first = from.truncatedTo(HOURS);
+        long hours = HOURS.between(first, ceiling(to));
+        long above = hours - Math.ceilDiv(hours * PERCENTILE, 100);
+        return sql.first(
+                        "select sum(peak) from (select hour, max(connections_max) peak" + ROWS
+                                + "group by hour, account_id) a group by hour order by 1 desc offset ? limit 1",
+                        row -> row.getLong(1),
+                        orgId,
+                        first,
+                        to,
+                        cutOff,
+                        above)
+                .orElse(0L);
+    }
+
+    /** The starts of the months that got usage after the cut-off for hours before it, oldest first. */
+    public List<Instant> monthsWithUsageAfter(String orgId, Instant cutOff) {
+        return sql.list(
+                "select distinct month from usage_late where org_id = ? and after_cut_off >= ? order by month",
+                row -> Sql.instant(row, "month"),
+                orgId,
+                cutOff);
+    }
+
+    /**
+     * The accounts' hours with usage of a meter, oldest first. For an additive meter they add up to {@link #between}.
+     *
+     * @param cursor {@link UsageHour#cursor} of the last row read, or null
+     */
+    public List<UsageHour> hours(
+            String orgId, String meterKey, Instant from, Instant to, Instant cutOff, String cursor, int limit) {
+        Meter meter = Meter.of(meterKey);
+        Instant afterHour = from.truncatedTo(HOURS);
+        String afterAccount = "";
+        if (cursor != null) {
+            Matcher parts = CURSOR.matcher(cursor);
+            if (!parts.matches()) {
+                throw Problem.invalid("cursor", "it is not a cursor of this list");
+            }
+            afterHour = Instant.ofEpochSecond(Long.parseLong(parts.group(1)));
+            afterAccount = parts.group(2);
+        }
+        return sql.list(
+                """
+                select h.*, (select name from account a where a.account_id = h.account_id collate "default") as name
+                from (select hour, account_id, max(connections_max) connections_max, %s %s
+                      and (hour, account_id) > (?, ?) and %s > 0
+                      group by hour, account_id order by hour, account_id limit ?) h
+                order by hour, account_id
+                """.formatted(UsageColumns.SUMS, ROWS, meter.key()),
+                row -> {
+                    Instant hour = Sql.instant(row, "hour");
+                    Usage usage = within(UsageColumns.read(row), hour, from, to);
+                    return new UsageHour(
+                            hour,
+                            row.getString("account_id"),
+                            row.getString("name"),
+                            usage.of(meter),
+                            usage.estimated());
+                },
+                orgId,
+                from.truncatedTo(HOURS),
+                to,
+                cutOff,
+                afterHour,
+                afterAccount,
+                limit);
+    }
+
+    /** Usage by project id in the hours that start in the range. Connections are summed over the hours here. */
+    public Map<String, Usage> byProject(String orgId, Instant from, Instant to) {
+        Map<String, Usage> projects = new TreeMap<>();
+        sql.list(
+                        "select project_id, sum(connections_max) connections_max, " + UsageColumns.SUMS + ROWS
+                                + "group by project_id",
+                        row -> Map.entry(row.getString("project_id"), UsageColumns.read(row)),
+                        orgId,
+                        from,
+                        to,
+                        EVERYTHING)
+                .forEach(project -> projects.put(project.getKey(), project.getValue()));
+        return projects;
+    }
+
+    /** The organisation's usage in each hour that starts in the range and has any. */
+    public Map<Instant, Usage> byHour(String orgId, Instant from, Instant to) {
+        Map<Instant, Usage> hours = new TreeMap<>();
+        sql.list(
+                        "select hour, sum(connections_max) connections_max, " + UsageColumns.SUMS + ROWS
+                                + "group by hour",
+                        row -> Map.entry(Sql.instant(row, "hour"), UsageColumns.read(row)),
+                        orgId,
+                        from,
+                        to,
+                        EVERYTHING)
+                .forEach(hour -> hours.put(hour.getKey(), hour.getValue()));
+        return hours;
+    }
+
+    /** The oldest hour with usage that is still stored. */
+    public Optional<Instant> firstHour(String orgId) {
+        return sql.first(
+                "select hour from usage_hour where org_id = ? order by hour limit 1",
+                row -> Sql.instant(row, "hour"),
+                orgId);
+    }
+
+    public Mark mark(String orgId) {
+        return sql.first(
+                        "select revision, egress_bytes, updated_at from usage_org where org_id = ?",
+                        row -> new Mark(
+                                row.getLong("revision"),
+                                UsageColumns.number(row, "egress_bytes"),
+                                Sql.instant(row, "updated_at")),
+                        orgId)
+                .orElse(new Mark(0, BigInteger.ZERO, null));
+    }
+
+    private static Usage within(Usage usage, Instant hour, Instant from, Instant to) {
+        long length = HOUR.toMillis();
+        return usage.share(
+                Math.clamp(Duration.between(hour, from).toMillis(), 0, length),
+                Math.clamp(Duration.between(hour, to).toMillis(), 0, length),
+                length);
+    }
+
+    private static Instant ceiling(Instant time) {
+        Instant hour = time.truncatedTo(HOURS);
+        return hour.equals(time) ? hour : hour.plus(HOUR);
+    }
+}
