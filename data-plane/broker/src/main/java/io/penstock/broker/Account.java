@@ -2,6 +2,7 @@ package io.penstock.broker;
 
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.broker.internal.Restriction;
 import io.penstock.protocol.SubjectMappings;
 import java.util.Collection;
 
@@ -25,6 +26,9 @@ public interface Account {
 
     /** New limits; the newest connections over the limit are closed, changed payload limits are announced. */
     void updateLimits(AccountLimits limits);
+
+    /** Puts a restriction into force for the tenant's connections, or lifts it. */
+    void restrict(Restriction restriction);
 
     /** What it may use of JetStream, or null when JetStream is off for it. */
     JetStreamLimits jetStream();

@@ -38,7 +38,8 @@ public enum ClosedReason {
     CLUSTER_NAMES_IDENTICAL("Cluster Names Identical"),
     KICKED("Kicked"),
     PROXY_NOT_TRUSTED("Proxy Not Trusted"),
-    PROXY_REQUIRED("Proxy Required");
+    PROXY_REQUIRED("Proxy Required"),
+    ACCOUNT_SUSPENDED("Account Suspended");
 
     private final String text;
 

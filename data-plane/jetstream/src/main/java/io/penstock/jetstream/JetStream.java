@@ -16,6 +16,7 @@ import io.penstock.jetstream.runtime.ClusterMember;
 import io.penstock.jetstream.runtime.Engine;
 import io.penstock.jetstream.runtime.Host;
 import io.penstock.jetstream.runtime.RepairCounts;
+import io.penstock.jetstream.runtime.Restrictions;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.store.StoreDirectory;
 import java.nio.file.Path;
@@ -311,6 +312,8 @@ public final class JetStream implements AutoCloseable {
     }
 
     private final class Listener implements AccountListener {
+        private final Restrictions restrictions = new Restrictions(host);
+
         @Override
         public void accountEnabled(String account, InternalClient client, JetStreamLimits limits) {
             storage.loop.execute(() -> host.enable(account, client, limits));
@@ -319,6 +322,11 @@ public final class JetStream implements AutoCloseable {
         @Override
         public void accountDisabled(String account) {
             storage.loop.execute(() -> host.disable(account));
+        }
+
+        @Override
+        public void publishRestricted(String account, String subject, String reply) {
+            restrictions.publishDropped(account, subject, reply);
         }
 
         @Override

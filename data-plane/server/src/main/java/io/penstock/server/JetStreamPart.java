@@ -272,8 +272,8 @@ final class JetStreamPart implements JetStreamSource {
         return new JetStreamStats(
                 hosted.memory(),
                 hosted.storage(),
-                led.reservedMemory(),
-                led.reservedStorage(),
+                hosted.reservedMemory(),
+                hosted.reservedStorage(),
                 Math.toIntExact(hosted.streams()),
                 Math.toIntExact(hosted.consumers()),
                 hosted.messages(),

@@ -10,6 +10,7 @@ import io.penstock.broker.Management;
 import io.penstock.broker.Subscription;
 import io.penstock.broker.UserLimits;
 import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.protocol.ParseFailure;
 import io.penstock.protocol.ProtocolParser;
@@ -196,7 +197,12 @@ final class ClientSession implements ProtocolSink {
         identity = accepted.identity();
         connection.setLabel(ConnectionLabel.of(connection.info(), request, bound, identity));
         if (!bound.admit(connection)) {
-            connection.close(ClosedReason.MAX_ACCOUNT_CONNECTIONS_EXCEEDED, ErrorText.ACCOUNT_CONNECTIONS);
+            Restriction restriction = bound.restriction();
+            if (restriction.stopsAll() && !identity.management()) {
+                connection.close(ClosedReason.ACCOUNT_SUSPENDED, ErrorText.suspended(restriction));
+            } else {
+                connection.close(ClosedReason.MAX_ACCOUNT_CONNECTIONS_EXCEEDED, ErrorText.ACCOUNT_CONNECTIONS);
+            }
             return;
         }
         account = bound;

@@ -1,5 +1,6 @@
 package io.penstock.broker.engine;
 
+import io.penstock.broker.internal.Restriction;
 import io.penstock.protocol.Subjects;
 import java.nio.charset.StandardCharsets;
 
@@ -32,6 +33,19 @@ final class ErrorText {
 
     static String publishDenied(String subject) {
         return "Permissions Violation for Publish to " + quote(subject);
+    }
+
+    static String publishRestricted(String subject, Restriction restriction) {
+        return publishDenied(subject) + ": " + restriction.describe();
+    }
+
+    static String suspended(Restriction restriction) {
+        return "Account Suspended: " + restriction.reason();
+    }
+
+    /** On a live connection nats.go closes for good after an unknown error, but reports this one and reconnects. */
+    static String suspendedWhileConnected(Restriction restriction) {
+        return "Permissions Violation: " + suspended(restriction);
     }
 
     static String replyDenied(String reply) {

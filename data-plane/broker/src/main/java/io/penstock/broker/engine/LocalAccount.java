@@ -13,6 +13,7 @@ import io.penstock.broker.Subscription;
 import io.penstock.broker.TrafficStats;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.route.WireName;
 import io.penstock.protocol.SubjectMappings;
 import io.penstock.protocol.SubjectTree;
@@ -67,6 +68,7 @@ final class LocalAccount implements Account {
     private volatile String publicName;
     private volatile boolean system;
     private volatile AccountLimits limits = AccountLimits.UNLIMITED;
+    private volatile Restriction restriction = Restriction.NONE;
     private volatile JetStreamLimits jetStream;
     private volatile SubjectMappings mappings = SubjectMappings.NONE;
 
@@ -104,7 +106,7 @@ final class LocalAccount implements Account {
     /** Numbers of other nodes. */
     private record Elsewhere(int connections, int leafNodes) {}
 
-    /** Binds a connection; false when the limit is reached. */
+    /** Binds a connection; false when the limit is reached or the account is suspended. */
     boolean admit(ClientConnection connection) {
         synchronized (lock) {
             if (connection.identity().management()) {
@@ -115,7 +117,7 @@ final class LocalAccount implements Account {
                 return true;
             }
             long most = limits.maxConnections();
-            if (most >= 0 && connections.size() + remoteConnections >= most) {
+            if (restriction.stopsAll() || (most >= 0 && connections.size() + remoteConnections >= most)) {
                 return false;
             }
             connections.put(connection.id(), connection);
@@ -224,6 +226,20 @@ final class LocalAccount implements Account {
             client.onLoop(() -> client.session.refreshLimits(true));
         }
         closeExcess();
+    }
+
+    @Override
+    public void restrict(Restriction changed) {
+        List<Connection> closed;
+        synchronized (lock) {
+            restriction = changed;
+            closed = changed.stopsAll() ? List.copyOf(connections.values()) : List.of();
+        }
+        closed.forEach(one -> one.close(ClosedReason.ACCOUNT_SUSPENDED, ErrorText.suspendedWhileConnected(changed)));
+    }
+
+    Restriction restriction() {
+        return restriction;
     }
 
     // The graph.

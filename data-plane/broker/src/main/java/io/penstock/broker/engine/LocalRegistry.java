@@ -124,6 +124,12 @@ final class LocalRegistry implements AccountRegistry {
         }
     }
 
+    void publishRestricted(LocalAccount account, String subject, String reply) {
+        for (AccountListener listener : listeners) {
+            listener.publishRestricted(account.name(), subject, reply);
+        }
+    }
+
     /** As {@link AccountListener#refusal}; null on a server without JetStream. */
     byte[] refusal(String subject) {
         Iterator<AccountListener> all = listeners.iterator();

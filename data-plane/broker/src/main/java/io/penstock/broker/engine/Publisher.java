@@ -3,6 +3,7 @@ package io.penstock.broker.engine;
 import io.penstock.broker.ConnectRequest;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.protocol.ProtocolParser;
 import io.penstock.protocol.SubjectMappings;
@@ -17,6 +18,8 @@ final class Publisher {
     private static final byte[] SERVICE_REPLY = bytes("_R_.");
     private static final byte[] ACK = bytes("$JS.ACK.");
     private static final byte[] API = bytes("$JS.API.");
+    private static final byte[] JETSTREAM = bytes("$JS.");
+    private static final byte[] SYSTEM_REQUEST = bytes("$SYS.REQ.");
     private static final byte[] RAFT = bytes("$NRG.");
     private static final int NO_RESPONDERS_FIXED = "NATS/1.0 503\r\nNats-Subject: \r\n\r\n".length();
 
@@ -78,6 +81,10 @@ final class Publisher {
             connection.send(ErrorText.line(ErrorText.replyDenied(message.reply())));
             return;
         }
+        Restriction restriction = account.restriction();
+        if (restriction != Restriction.NONE && refuseRestricted(message, restriction)) {
+            return;
+        }
         if (request.pedantic() && !Subjects.isValidLiteral(message.subject())) {
             connection.send(ErrorText.line(ErrorText.INVALID_PUBLISH));
         }
@@ -91,6 +98,20 @@ final class Publisher {
         if (receivers == 0 && message.replyLength > 0 && !refuseJetStream(message) && request.noResponders()) {
             tellNoResponders(message);
         }
+    }
+
+    private boolean refuseRestricted(Frame message, Restriction restriction) {
+        if (management
+                || !restriction.stopsPublishing()
+                || startsWith(message.subjectBytes, message.subjectOffset, message.subjectLength, JETSTREAM)
+                || startsWith(message.subjectBytes, message.subjectOffset, message.subjectLength, SYSTEM_REQUEST)) {
+            return false;
+        }
+        connection.send(ErrorText.line(ErrorText.publishRestricted(message.subject(), restriction)));
+        if (message.replyLength > 0 && account.jetStream() != null) {
+            connection.engine.registry().publishRestricted(account, message.subject(), message.reply());
+        }
+        return true;
     }
 
     /** Only behind routing: an account without JetStream may import the API of another. */

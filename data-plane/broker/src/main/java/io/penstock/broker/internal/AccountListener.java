@@ -11,6 +11,9 @@ public interface AccountListener {
     /** JetStream was turned off for the account; its data stays where it is. */
     void accountDisabled(String account);
 
+    /** A restriction dropped a publish whose sender may be waiting for a stream's answer; on the client's event loop. */
+    default void publishRestricted(String account, String subject, String reply) {}
+
     /**
      * The answer to a request of the API that nobody took, of an account without JetStream; on the client's event loop.
      *

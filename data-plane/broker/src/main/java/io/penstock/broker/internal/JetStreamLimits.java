@@ -9,6 +9,8 @@ import java.util.Map;
  * @param defaultReplicas replicas of a stream in a cluster whose creator names no number, 1 to 5
  * @param minReplicas replicas a new stream in a cluster has at least, unless its metadata exempts it, 1 to 5
  * @param managed whether the account has a signing key for the control plane
+ * @param pooled whether bytes, reservations and consumers count as one sum over all streams and nodes
+ * @param restriction what the operator forbids the account
  */
 public record JetStreamLimits(
         long memoryBytes,
@@ -22,7 +24,9 @@ public record JetStreamLimits(
         Map<String, JetStreamLimits> tiers,
         int defaultReplicas,
         int minReplicas,
-        boolean managed) {
+        boolean managed,
+        boolean pooled,
+        Restriction restriction) {
 
     /** Without a minimum of replicas, and not managed. */
     public JetStreamLimits(
@@ -48,7 +52,9 @@ public record JetStreamLimits(
                 tiers,
                 defaultReplicas,
                 1,
-                false);
+                false,
+                false,
+                Restriction.NONE);
     }
 
     /** With one replica by default. */
@@ -77,6 +83,15 @@ public record JetStreamLimits(
 
     /** These limits with the settings that the control plane gives an account. */
     public JetStreamLimits withPolicy(int newMinReplicas, boolean newManaged) {
+        return with(newMinReplicas, newManaged, pooled, restriction);
+    }
+
+    /** These limits with the settings that follow from a tenant's plan. */
+    public JetStreamLimits withPlan(boolean newPooled, Restriction newRestriction) {
+        return with(minReplicas, managed, newPooled, newRestriction);
+    }
+
+    private JetStreamLimits with(int newMinReplicas, boolean newManaged, boolean newPooled, Restriction newRestriction) {
         return new JetStreamLimits(
                 memoryBytes,
                 storageBytes,
@@ -89,6 +104,8 @@ public record JetStreamLimits(
                 tiers,
                 defaultReplicas,
                 newMinReplicas,
-                newManaged);
+                newManaged,
+                newPooled,
+                newRestriction);
     }
 }

@@ -3,6 +3,7 @@ package io.penstock.broker.resolver;
 import io.penstock.broker.Account;
 import io.penstock.broker.AccountRegistry;
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.sharing.Sharing;
 import io.penstock.broker.sharing.SharingSpec;
 import io.penstock.claims.AccountClaims;
@@ -284,6 +285,8 @@ public final class AccountDirectory {
         LoadedAccount now = new LoadedAccount(account, claims, jwt, clock.instant());
         // Before anything can be bound to the account by the new claims, its limits must stand.
         account.setPublicName(claims.registered().name());
+        // First, so that clients hear the reason and not that a limit of zero connections is reached.
+        account.restrict(account.isSystem() ? Restriction.NONE : Restriction.of(claims.tags()));
         account.updateLimits(ClaimsToAccount.limits(claims));
         account.updateMappings(mappings);
         loaded.put(key, now);

@@ -3,6 +3,7 @@ package io.penstock.broker.resolver;
 import io.penstock.broker.AccountLimits;
 import io.penstock.broker.Management;
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.sharing.ExportConfig;
 import io.penstock.broker.sharing.ExportConfig.ResponseType;
 import io.penstock.broker.sharing.ExportSpec;
@@ -42,6 +43,8 @@ final class ClaimsToAccount {
     private static final Pattern DEFAULT_REPLICAS = Pattern.compile("penstock:default-replicas:([1-5])");
     private static final Pattern MIN_REPLICAS = Pattern.compile("penstock\\.min_replicas:([1-5])");
 
+    private static final String POOLED = "penstock.pooled_limits";
+
     private ClaimsToAccount() {}
 
     static AccountLimits limits(AccountClaims claims) {
@@ -65,7 +68,8 @@ final class ClaimsToAccount {
                 .anyMatch(key ->
                         key.isScoped() && Management.ROLE.equals(key.scope().role()));
         return jetStream(limits.jetStream(), tiers, replicas(claims, DEFAULT_REPLICAS))
-                .withPolicy(replicas(claims, MIN_REPLICAS), managed);
+                .withPolicy(replicas(claims, MIN_REPLICAS), managed)
+                .withPlan(claims.tags().contains(POOLED), Restriction.of(claims.tags()));
     }
 
     /** Claims have no field for it, and other servers and tools pass a tag on untouched. */

@@ -2,6 +2,7 @@ package io.penstock.jetstream.api;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.JetStreamOptions;
+import io.penstock.jetstream.runtime.AccountQuotas;
 import io.penstock.jetstream.runtime.AccountRuntime;
 import io.penstock.jetstream.runtime.ApiCall;
 import io.penstock.jetstream.runtime.AuditEvents;
@@ -13,17 +14,20 @@ import io.penstock.jetstream.state.ConsumerState;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamSet;
 import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerAction;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Random;
+import java.util.function.Consumer;
 
 /** Requests that create, change, pause, set back and remove consumers. */
 final class ConsumerChanges {
@@ -111,13 +115,40 @@ final class ConsumerChanges {
         ConsumerAction action = request.action() == null ? ConsumerAction.CREATE_OR_UPDATE : request.action();
         int limit = tiers.mostWith(stream.machine(), config);
         boolean exists = precheck(stream, id, config, action, limit);
-        if (DryRun.answered(call, CREATED, config)) {
+        byte[] body = new ByteWriter(512).text(id).text(action.wire()).varint(limit).block(JetStreamJson.write(config)).toBytes();
+        if (exists) {
+            put(call, stream, id, config, body, new AccountQuotas.Hold());
             return;
         }
-        ByteWriter body =
-                new ByteWriter(512).text(id).text(action.wire()).varint(limit).block(JetStreamJson.write(config));
-        Runnable arrived = coming.admit(stream, id, config);
-        stream.engine().propose(RecordType.CONSUMER_PUT, stream.id(), body.toBytes(), result -> {
+        Consumer<ApiError> refused = error -> {
+            // A request for the same consumer may have taken the last place meanwhile.
+            if (stream.consumer(id) != null) {
+                put(call, stream, id, config, body, new AccountQuotas.Hold());
+            } else {
+                Responder.error(call, CREATED, error);
+            }
+        };
+        account.quotas().addConsumer(parent, hold -> put(call, stream, id, config, body, hold), refused);
+    }
+
+    /** Proposes the consumer. This may run after a wait for room, so it throws nothing. */
+    private void put(
+            ApiCall call, StreamRuntime stream, String id, ConsumerConfig config, byte[] body, AccountQuotas.Hold hold) {
+        AccountRuntime account = call.account();
+        boolean exists = stream.consumer(id) != null;
+        if (DryRun.answered(call, CREATED, config)) {
+            hold.release();
+            return;
+        }
+        Runnable arrived;
+        try {
+            arrived = coming.admit(stream, id, config);
+        } catch (JsException e) {
+            hold.release();
+            Responder.error(call, CREATED, e.error());
+            return;
+        }
+        stream.engine().propose(RecordType.CONSUMER_PUT, stream.id(), body, hold.until(result -> {
             if (result instanceof StreamSet.Refused refused) {
                 Responder.refused(call, CREATED, refused);
                 return;
@@ -131,7 +162,7 @@ final class ConsumerChanges {
             account.advisories()
                     .consumer("CREATED", stream.machine().config().name(), id, exists ? "update" : "create");
             AuditEvents.consumer(call, exists ? "update" : "create", stream.name(), config);
-        });
+        }));
         stream.engine().afterPending(arrived);
     }
 

@@ -37,7 +37,7 @@ final class RestoredAlone implements RestoreTarget {
             throw JsError.STREAM_NAME_EXIST_RESTORE_FAILED.raise();
         }
         StreamChanges.checkOverlap(account, config.name(), config);
-        changes.checkLimits(account, config, 0, true);
+        changes.checkLimits(account, config, null);
         Resources.checkRestore(account, config, bytes);
     }
 

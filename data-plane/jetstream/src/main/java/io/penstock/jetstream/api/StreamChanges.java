@@ -3,17 +3,20 @@ package io.penstock.jetstream.api;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.JetStreamOptions;
+import io.penstock.jetstream.runtime.AccountQuotas;
 import io.penstock.jetstream.runtime.AccountRuntime;
 import io.penstock.jetstream.runtime.ApiCall;
 import io.penstock.jetstream.runtime.Engine;
 import io.penstock.jetstream.runtime.Host;
 import io.penstock.jetstream.runtime.Resources;
+import io.penstock.jetstream.runtime.Restrictions;
 import io.penstock.jetstream.runtime.StreamRuntime;
 import io.penstock.jetstream.runtime.Waiter;
 import io.penstock.jetstream.state.ByteWriter;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamSet;
 import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
@@ -56,17 +59,13 @@ final class StreamChanges {
                 return;
             }
             checkOverlap(account, name, config);
-            checkLimits(account, config, 0, true);
-            if (DryRun.answered(call, "stream_create_response", config)) {
-                engine.host().configured();
-                return;
-            }
+            checkLimits(account, config, null);
             ByteWriter body = new ByteWriter(512).text(account.name()).block(JetStreamJson.write(config));
-            engine.propose(
-                    RecordType.STREAM_CREATE, 0, body.toBytes(), outcome(call, "stream_create_response", result -> {
-                        created(call, name);
-                        account.advisories().stream("CREATED", name, "create");
-                    }));
+            Waiter waiter = outcome(call, "stream_create_response", result -> {
+                created(call, name);
+                account.advisories().stream("CREATED", name, "create");
+            });
+            withRoom(call, null, config, waiter, held -> engine.propose(RecordType.STREAM_CREATE, 0, body.toBytes(), held));
         });
     }
 
@@ -86,24 +85,45 @@ final class StreamChanges {
             StreamConfig config = rules(account, wanted, request.pedantic()).checkUpdate(before, wanted);
             checkOverlap(account, name, config);
             ConsumerLimitChanges.check(stream.machine(), config);
-            checkLimits(account, config, Math.max(0, before.maxBytes()), false);
-            if (DryRun.answered(call, "stream_update_response", config)) {
-                engine.host().configured();
-                return;
-            }
+            checkLimits(account, config, before);
             ByteWriter body = new ByteWriter(512).block(JetStreamJson.write(config));
-            engine.propose(
-                    RecordType.STREAM_UPDATE,
-                    stream.id(),
-                    body.toBytes(),
-                    outcome(call, "stream_update_response", result -> {
+            Waiter waiter = outcome(call, "stream_update_response", result -> {
                         Responder.ok(
                                 call,
                                 "stream_update_response",
                                 JetStreamJson.tree(Views.stream(stream, true, false, null, null)));
                         account.advisories().stream("UPDATED", name, "modify");
-                    }));
+            });
+            withRoom(call, before, config, waiter, held -> engine.propose(RecordType.STREAM_UPDATE, stream.id(), body.toBytes(), held));
         });
+    }
+
+    /**
+     * Proposes a change once the account's pooled limits have room for it, unless it is a dry run.
+     *
+     * @param before null for a new stream
+     */
+    private static void withRoom(
+            ApiCall call, StreamConfig before, StreamConfig config, Waiter waiter, Consumer<Waiter> propose) {
+        AccountRuntime account = call.account();
+        String type = before == null ? "stream_create_response" : "stream_update_response";
+        Consumer<AccountQuotas.Hold> granted = hold -> {
+            if (DryRun.answered(call, type, config)) {
+                hold.release();
+                account.host().configured();
+            } else {
+                propose.accept(hold.until(waiter));
+            }
+        };
+        Consumer<ApiError> refused = error -> {
+            account.host().configured();
+            Responder.error(call, type, error);
+        };
+        if (before == null) {
+            account.quotas().addStream(config, 0, 0, granted, refused);
+        } else {
+            account.quotas().changeStream(before, config, granted, refused);
+        }
     }
 
     StreamConfigRules rules(AccountRuntime account, StreamConfig config, boolean pedantic) {
@@ -129,7 +149,11 @@ final class StreamChanges {
         }
     }
 
-    void checkLimits(AccountRuntime account, StreamConfig config, long before, boolean isNew) {
+    /** @param before null for a new stream */
+    void checkLimits(AccountRuntime account, StreamConfig config, StreamConfig before) {
+        Restrictions.checkStream(account, config, before);
+        boolean isNew = before == null;
+        long had = isNew ? 0 : Math.max(0, before.maxBytes());
         JetStreamLimits limits = Resources.limits(account, config.numReplicas());
         if (limits == null) {
             throw JsError.NO_LIMITS.raise();
@@ -141,7 +165,7 @@ final class StreamChanges {
             throw JsError.MAXIMUM_CONSUMERS_LIMIT.raise();
         }
         boolean memory = config.storage() == StorageType.MEMORY;
-        long added = config.maxBytes() > 0 ? Math.max(0, config.maxBytes() - before) : isNew ? 1 : 0;
+        long added = config.maxBytes() > 0 ? Math.max(0, config.maxBytes() - had) : isNew ? 1 : 0;
         Resources.Usage used = Resources.usage(account);
         Resources.Usage server = Resources.total(account.host());
         long accountMax = memory ? limits.memoryBytes() : limits.storageBytes();
@@ -152,8 +176,8 @@ final class StreamChanges {
             // More may be stored than limits of today allow: what asks for no more is let through.
             return;
         }
-        if ((accountMax >= 0 && accountReserved + added > accountMax)
-                || (serverMax >= 0 && serverReserved + added > serverMax)) {
+        if ((accountMax >= 0 && added > accountMax - accountReserved)
+                || (serverMax >= 0 && added > serverMax - serverReserved)) {
             throw memory ? JsError.MEMORY_RESOURCES_EXCEEDED.raise() : JsError.STORAGE_RESOURCES_EXCEEDED.raise();
         }
     }

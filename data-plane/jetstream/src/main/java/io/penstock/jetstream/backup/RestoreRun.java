@@ -1,6 +1,7 @@
 package io.penstock.jetstream.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.jetstream.runtime.AccountQuotas;
 import io.penstock.jetstream.runtime.AccountRuntime;
 import io.penstock.jetstream.runtime.Engine;
 import io.penstock.jetstream.runtime.Host;
@@ -20,6 +21,7 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,6 +56,9 @@ final class RestoreRun {
 
     /** The stream nobody sees; owned by the loop. */
     private StreamMachine hidden;
+
+    /** The stream's room in the account's pooled limits until it counts by itself; owned by the loop. */
+    private AccountQuotas.Hold room = new AccountQuotas.Hold();
 
     RestoreRun(
             AccountRuntime account,
@@ -128,6 +133,7 @@ final class RestoreRun {
         ApiError told = error;
         boolean remove = error != null && !keep;
         host.loop().execute(() -> {
+            room.release();
             if (remove) {
                 removeHidden();
             }
@@ -147,6 +153,7 @@ final class RestoreRun {
             throw new ArchiveException(
                     "consumers and message ids come to " + end.length + " bytes; the most is " + MOST_END);
         }
+        takeRoom(archive.bytes(), rest.consumers());
         create(archive, config);
         messages(archive);
         return complete(end);
@@ -195,6 +202,18 @@ final class RestoreRun {
             throw JsError.STORAGE_RESOURCES_EXCEEDED.raise();
         }
         return engine;
+    }
+
+    private void takeRoom(long bytes, int consumers) throws IOException, InterruptedException {
+        onLoop(done -> {
+            target.check(bytes);
+            Consumer<AccountQuotas.Hold> granted = hold -> {
+                room = hold;
+                done.complete(null);
+            };
+            account.quotas()
+                    .addStream(target.config(), bytes, consumers, granted, error -> done.completeExceptionally(new RefusedException(error)));
+        });
     }
 
     private void create(Archive archive, StreamConfig config) throws IOException, InterruptedException {
@@ -286,6 +305,11 @@ final class RestoreRun {
 
     private ObjectNode complete(byte[] end) throws IOException, InterruptedException {
         return onLoop(done -> target.complete(hidden, end, new RestoreTarget.Outcome() {
+            @Override
+            public void counted() {
+                room.release();
+            }
+
             @Override
             public void done(ObjectNode info) {
                 done.complete(info);

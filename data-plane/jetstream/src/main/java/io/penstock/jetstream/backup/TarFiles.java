@@ -7,6 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The regular files of a tar archive, one after the other, within bounds. No name is ever used as a path. */
 final class TarFiles {
@@ -16,6 +18,8 @@ final class TarFiles {
 
     /** The library holds all headers of an entry in memory. */
     private static final int MOST_HEADER_BYTES = 16 << 10;
+
+    private static final Logger LOG = LoggerFactory.getLogger(TarFiles.class);
 
     private final long mostBytes;
     private final Counted counted;
@@ -99,7 +103,9 @@ final class TarFiles {
     void count(long bytes) throws ArchiveException {
         unpacked += bytes;
         if (unpacked > mostBytes) {
-            throw new ArchiveException("the archive unpacks to more than " + mostBytes + " bytes");
+            // The bound may come from the node's capacity, which tenants are not told.
+            LOG.warn("a restore is refused: the archive unpacks to more than {} bytes", mostBytes);
+            throw new ArchiveException("the archive unpacks to more than the storage limit allows");
         }
     }
 

@@ -117,6 +117,7 @@ public final class ClusterNode implements ClusterMember {
         this.incarnation = identity();
         this.hosted = store.hosted();
         this.board = new StatusBoard(host, groups, settings, incarnation, peers, machine::leader);
+        host.census(new ClusterCensus(host, machine, peers, board.usage()));
         this.standing = new Standing(settings, machine, board, peers, loop);
         this.formation = new Formation(settings, store, peers, loop, incarnation, found -> takePart());
         this.nodes = new Nodes(machine, board, peers, settings);

@@ -102,11 +102,13 @@ public final class ClusterReports {
      *
      * @param memory bytes of memory storage
      * @param storage bytes of files
+     * @param reservedMemory {@code max_bytes} of the replicas in memory
+     * @param reservedStorage {@code max_bytes} of the replicas in files
      */
     public record Hosted(
-            long memory, long storage, long streams, long consumers, long messages, long bytes, int haAssets) {
+            long memory, long storage, long reservedMemory, long reservedStorage, long streams, long consumers, long messages, long bytes, int haAssets) {
         /** Nothing. */
-        public static final Hosted NONE = new Hosted(0, 0, 0, 0, 0, 0, 0);
+        public static final Hosted NONE = new Hosted(0, 0, 0, 0, 0, 0, 0, 0, 0);
     }
 
     /**
@@ -135,6 +137,8 @@ public final class ClusterReports {
     public Hosted hosted() {
         long memory = 0;
         long storage = 0;
+        long reservedMemory = 0;
+        long reservedStorage = 0;
         long streams = 0;
         long consumers = 0;
         long messages = 0;
@@ -144,12 +148,16 @@ public final class ClusterReports {
                 boolean inMemory = stream.config().storage() == StorageType.MEMORY && !engine.replicated();
                 memory += inMemory ? state.bytes() : 0;
                 storage += inMemory ? 0 : state.bytes();
+                // As on a node alone, an account without JetStream reserves nothing.
+                long reserved = host.enabled(stream.account()) == null ? 0 : Math.max(0, stream.config().maxBytes());
+                reservedMemory += inMemory ? reserved : 0;
+                reservedStorage += inMemory ? 0 : reserved;
                 streams++;
                 consumers += stream.consumers().size();
                 messages += state.messages();
             }
         }
-        return new Hosted(memory, storage, streams, consumers, messages, memory + storage, HaAssets.carried(host));
+        return new Hosted(memory, storage, reservedMemory, reservedStorage, streams, consumers, messages, memory + storage, HaAssets.carried(host));
     }
 
     /** A checksum of the metadata: equal on nodes that have applied the same entries. */

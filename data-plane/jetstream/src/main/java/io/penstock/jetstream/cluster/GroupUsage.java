@@ -1,5 +1,6 @@
 package io.penstock.jetstream.cluster;
 
+import io.penstock.jetstream.quota.QuotaKey;
 import io.penstock.jetstream.runtime.Engine;
 import io.penstock.jetstream.runtime.Host;
 import io.penstock.jetstream.runtime.Resources;
@@ -112,6 +113,26 @@ final class GroupUsage {
                     .usage()
                     .getOrDefault(account, Map.of())
                     .forEach((replicas, usage) -> sum.merge(replicas, usage, NodeStatus.Usage::plus));
+        }
+        return sum;
+    }
+
+    /** What an account used of one limit in a group, when a leader of the group last told. */
+    long lastTold(String group, String account, QuotaKey key) {
+        Told last = told.get(group);
+        if (last == null) {
+            return 0;
+        }
+        long sum = 0;
+        for (var entry : last.contents().usage().getOrDefault(account, Map.of()).entrySet()) {
+            if (key.tier() == 0 || key.tier() == entry.getKey()) {
+                int times = key.tier() == 0 ? entry.getKey() : 1;
+                sum += switch (key.resource()) {
+                    case MEMORY -> entry.getValue().memory() * times;
+                    case STORAGE -> entry.getValue().storage() * times;
+                    case CONSUMERS -> entry.getValue().consumers();
+                };
+            }
         }
         return sum;
     }

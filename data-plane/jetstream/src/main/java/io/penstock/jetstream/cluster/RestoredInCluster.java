@@ -145,6 +145,9 @@ final class RestoredInCluster implements RestoreTarget {
     /** Waits until the stream is at work where it belongs. */
     private void look(long generation, String group, long until, Outcome outcome) {
         StreamAssignment now = machine.state().stream(account.name(), config.name());
+        if (account.stream(config.name()) != null) {
+            outcome.counted();
+        }
         if (now == null || now.generation() != generation) {
             outcome.refused(JsError.STREAM_NOT_FOUND.of());
         } else if (host.loop().steady() - until > 0 || account.client() == null) {

@@ -11,6 +11,7 @@ import io.penstock.jetstream.api.InfoWithoutQuorum;
 import io.penstock.jetstream.api.JsApi;
 import io.penstock.jetstream.api.Responder;
 import io.penstock.jetstream.api.StreamConfigRules;
+import io.penstock.jetstream.runtime.AccountQuotas;
 import io.penstock.jetstream.runtime.AccountRuntime;
 import io.penstock.jetstream.runtime.ApiCall;
 import io.penstock.jetstream.runtime.Host;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /**
  * Requests of accounts in a cluster: those that concern the metadata are answered by its leader, those of a stream are
@@ -56,6 +58,9 @@ final class StreamApi {
 
     /** Changes of an account's streams that wait for the one before them. */
     private final Map<String, ArrayDeque<Runnable>> waiting = new HashMap<>();
+
+    /** The room that an account's change under way holds of its pooled limits. */
+    private final Map<String, AccountQuotas.Hold> holds = new HashMap<>();
 
     StreamApi(
             Host host,
@@ -280,12 +285,41 @@ final class StreamApi {
     }
 
     void done(String account) {
+        AccountQuotas.Hold hold = holds.remove(account);
+        if (hold != null) {
+            hold.release();
+        }
         ArrayDeque<Runnable> queue = waiting.get(account);
         Runnable next = queue.poll();
         if (next == null) {
             waiting.remove(account);
         } else {
             host.loop().execute(next);
+        }
+    }
+
+    /**
+     * Goes on with a change once the account's pooled limits have room for it, unless it is a dry run.
+     *
+     * @param before null for a new stream
+     */
+    private void withRoom(ApiCall call, String type, StreamConfig before, StreamConfig config, Runnable change) {
+        String account = call.account().name();
+        Consumer<AccountQuotas.Hold> granted = hold -> {
+            holds.put(account, hold);
+            if (!endsDryRun(call, type, config)) {
+                change.run();
+            }
+        };
+        Consumer<ApiError> refused = error -> {
+            Responder.error(call, type, error);
+            host.soon();
+            done(account);
+        };
+        if (before == null) {
+            call.account().quotas().addStream(config, 0, 0, granted, refused);
+        } else {
+            call.account().quotas().changeStream(before, config, granted, refused);
         }
     }
 
@@ -352,9 +386,6 @@ final class StreamApi {
                     records.add(found.made());
                 }
             }
-            if (endsDryRun(call, "stream_create_response", config)) {
-                return;
-            }
             records.add(new MetaRecord.StreamSet(
                     account.name(),
                     name,
@@ -363,7 +394,8 @@ final class StreamApi {
                     group,
                     request(call, true)));
             // The leader of the stream answers.
-            propose(call, "stream_create_response", records, () -> {});
+            Runnable create = () -> propose(call, "stream_create_response", records, () -> {});
+            withRoom(call, "stream_create_response", before, config, create);
         });
     }
 
@@ -415,11 +447,9 @@ final class StreamApi {
             }
             List<MetaRecord> records =
                     changing(existing, config, placing.target(existing, config), request(call, false));
-            if (endsDryRun(call, UPDATE_TYPE, config)) {
-                return;
-            }
             // The leader of the stream answers. When a move has begun or ended meanwhile, it is worked out anew.
-            propose(call, records, () -> {}, () -> update(call, name, asked));
+            Runnable update = () -> propose(call, records, () -> {}, () -> update(call, name, asked));
+            withRoom(call, UPDATE_TYPE, before, config, update);
         });
     }
 

@@ -14,9 +14,12 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Finds the group of a stream, or makes up one. */
 final class StreamGroups {
+    private static final Logger LOG = LoggerFactory.getLogger(StreamGroups.class);
     private static final String DIGITS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
     private static final int DEFAULT_REPLICAS = 3;
 
@@ -88,6 +91,9 @@ final class StreamGroups {
     private Found find(StreamConfig config, List<Placement.Candidate> candidates, Placement.Wanted wanted) {
         Placement.Choice choice = Placement.choose(candidates, wanted);
         if (!choice.found()) {
+            if (candidates.stream().anyMatch(node -> wanted.maxBytes() > node.free())) {
+                logNoRoom(config, candidates);
+            }
             throw JsError.CLUSTER_NO_PEERS.raise(choice.problem());
         }
         if (config.numReplicas() == 1) {
@@ -162,8 +168,19 @@ final class StreamGroups {
         long added = config.maxBytes() - Math.max(0, before.maxBytes());
         boolean memory = config.storage() == StorageType.MEMORY && soloNode(group) != null;
         if (added > 0 && !nodes.canReserve(group, memory, added)) {
+            logNoRoom(config, nodes.candidates(memory));
             throw (memory ? JsError.MEMORY_RESOURCES_EXCEEDED : JsError.STORAGE_RESOURCES_EXCEEDED).raise();
         }
+    }
+
+    /** The figures are for the operator: a refusal must not tell a tenant how much room the cluster has. */
+    private static void logNoRoom(StreamConfig config, List<Placement.Candidate> candidates) {
+        LOG.warn(
+                "no room for max_bytes {} of stream {} with {} replicas; free bytes: {}",
+                config.maxBytes(),
+                config.name(),
+                config.numReplicas(),
+                candidates.stream().map(node -> node.name() + " " + node.free()).collect(Collectors.joining(", ")));
     }
 
     /** Whether a stream may stay in its group under another configuration. */

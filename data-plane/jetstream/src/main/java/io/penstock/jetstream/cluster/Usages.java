@@ -4,8 +4,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.ServerIdentity;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.api.Views;
+import io.penstock.jetstream.quota.QuotaKey;
 import io.penstock.jetstream.runtime.AccountRuntime;
 import io.penstock.jetstream.runtime.Resources;
+import io.penstock.jetstream.runtime.Restrictions;
 import io.penstock.protocol.jetstream.AccountLimits;
 import io.penstock.protocol.jetstream.AccountTier;
 import io.penstock.protocol.jetstream.ApiStats;
@@ -50,11 +52,12 @@ final class Usages {
             }
             sum.streams++;
             // Limits of a tier are for one replica, others count each.
-            long bytes = Math.max(0, config.maxBytes()) * (replicas > 0 ? 1 : Math.max(config.numReplicas(), desired));
+            long bytes = QuotaKey.times(
+                    Math.max(0, config.maxBytes()), replicas > 0 ? 1 : Math.max(config.numReplicas(), desired));
             if (config.storage() == StorageType.MEMORY) {
-                sum.memory += bytes;
+                sum.memory = QuotaKey.plus(sum.memory, bytes);
             } else {
-                sum.storage += bytes;
+                sum.storage = QuotaKey.plus(sum.storage, bytes);
             }
         });
         return new Reserved(sum.streams, sum.memory, sum.storage);
@@ -75,6 +78,7 @@ final class Usages {
      * @param before its configuration so far, null for a new one
      */
     void check(AccountRuntime account, StreamConfig config, StreamConfig before) {
+        Restrictions.checkStream(account, config, before);
         JetStreamLimits limits = limits(account, config.numReplicas());
         boolean tiered = !account.limits().tiers().isEmpty();
         boolean memory = config.storage() == StorageType.MEMORY;
@@ -91,10 +95,18 @@ final class Usages {
         if (config.maxConsumers() > 0 && limits.consumers() > 0 && config.maxConsumers() > limits.consumers()) {
             throw JsError.MAXIMUM_CONSUMERS_LIMIT.raise();
         }
-        long wanted = config.maxBytes() > 0 ? config.maxBytes() * (tiered ? 1 : config.numReplicas()) : enters ? 1 : 0;
+        long wanted = config.maxBytes() > 0 ? reservation(config, tiered) : enters ? 1 : 0;
+        if (!enters && wanted <= reservation(before, tiered)) {
+            // An account above a limit that was lowered may still make changes that reserve no more.
+            return;
+        }
         if (max >= 0 && (memory ? reserved.memory() : reserved.storage()) + wanted > max) {
             throw memory ? JsError.MEMORY_RESOURCES_EXCEEDED.raise() : JsError.STORAGE_RESOURCES_EXCEEDED.raise();
         }
+    }
+
+    private static long reservation(StreamConfig config, boolean tiered) {
+        return QuotaKey.times(Math.max(0, config.maxBytes()), tiered ? 1 : config.numReplicas());
     }
 
     /**

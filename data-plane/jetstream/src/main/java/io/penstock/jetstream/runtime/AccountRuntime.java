@@ -4,6 +4,7 @@ import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.broker.internal.Restriction;
 import io.penstock.jetstream.BatchLimits;
 import io.penstock.jetstream.state.Headers;
 import io.penstock.jetstream.state.Phase;
@@ -55,6 +56,7 @@ public final class AccountRuntime {
     private final List<InternalSubscription> subscriptions = new ArrayList<>();
     private final ApiQueue queue;
     private final Ledger ledger;
+    private final AccountQuotas quotas;
     private final BatchRoom batches;
     private final AtomicBoolean draining = new AtomicBoolean();
     private final AtomicLong apiTotal = new AtomicLong();
@@ -62,12 +64,14 @@ public final class AccountRuntime {
 
     private InternalClient client;
     private JetStreamLimits limits;
+    private Restriction restriction = Restriction.NONE;
     private boolean serving;
 
     AccountRuntime(Host host, String name) {
         this.host = host;
         this.name = name;
         this.ledger = new Ledger();
+        this.quotas = new AccountQuotas(this);
         BatchLimits bounds = host.options().batches();
         this.batches = new BatchRoom(host.batches(), bounds.maxAccountBytes());
         this.queue =
@@ -76,11 +80,21 @@ public final class AccountRuntime {
 
     void enable(InternalClient newClient, JetStreamLimits newLimits) {
         limits = newLimits;
+        quotas.limitsChanged();
+        restrict(newLimits.restriction());
         if (client != null) {
             return;
         }
         client = newClient;
         serve();
+    }
+
+    private void restrict(Restriction changed) {
+        boolean wasSuspended = restriction.stopsAll();
+        restriction = changed;
+        if (changed.stopsAll() != wasSuspended) {
+            streams.values().forEach(stream -> stream.consumers().forEach(ConsumerRuntime::resume));
+        }
     }
 
     /** Subscribes to everything, when this node serves and the account is enabled. */
@@ -263,7 +277,7 @@ public final class AccountRuntime {
             if (stream == null) {
                 host.afterPending(() -> handle(call));
             } else {
-                stream.engine().afterPending(() -> handle(call));
+                stream.quota().afterWaiting(() -> stream.engine().afterPending(() -> handle(call)));
             }
         }
         if (queue.size() > 0 && draining.compareAndSet(false, true)) {
@@ -357,6 +371,20 @@ public final class AccountRuntime {
     /** How many batches are open in streams led here and what they hold, in words. */
     public String openBatches() {
         return batches.open() + " batches, " + batches.bytes() + " bytes";
+    }
+
+    /** What the operator forbids the account. */
+    Restriction restriction() {
+        return restriction;
+    }
+
+    /** Whether the account's consumers stand still. */
+    boolean suspended() {
+        return restriction.stopsAll();
+    }
+
+    public AccountQuotas quotas() {
+        return quotas;
     }
 
     /** Bytes in use. */

@@ -61,7 +61,7 @@ public final class ConsumerRuntime {
         this.acks = new Interest(account);
         this.live = ahead(engine, committed);
         this.undelivered = new PendingCount(stream.machine().store());
-        this.timers = new ConsumerTimers(this, engine.loop());
+        this.timers = new ConsumerTimers(this, account);
         this.tracked = stream.machine().tracks(committed);
         this.subjectNames =
                 Subjects.fromUtf8(stream.machine().config().name()) + "." + Subjects.fromUtf8(committed.name());
@@ -148,7 +148,7 @@ public final class ConsumerRuntime {
         timers.rescan();
     }
 
-    /** The stream, which rested, goes on. */
+    /** Sets the timers again: the stream rests no more, or a suspension of the account began or ended. */
     void resume() {
         if (started) {
             timers.start();
@@ -203,7 +203,7 @@ public final class ConsumerRuntime {
 
     void pump() {
         for (int i = 0; i < PER_TURN; i++) {
-            if (!started || stream.held() || !hasReceiver()) {
+            if (!started || stream.held() || account.suspended() || !hasReceiver()) {
                 return;
             }
             PendingSet.Entry again = nextRedelivery();

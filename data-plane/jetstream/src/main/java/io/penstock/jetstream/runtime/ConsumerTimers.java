@@ -20,6 +20,7 @@ final class ConsumerTimers {
     private static final long LONGEST_WAIT = 86_400_000_000_000L;
 
     private final ConsumerRuntime consumer;
+    private final AccountRuntime account;
     private final GroupLoop loop;
     private boolean running;
     private GroupLoop.Timer deadline;
@@ -33,13 +34,18 @@ final class ConsumerTimers {
     /** Whether the inactivity timer waits for pending messages, and must be set again when one is acknowledged. */
     private boolean waitsForAcks;
 
-    ConsumerTimers(ConsumerRuntime consumer, GroupLoop loop) {
+    ConsumerTimers(ConsumerRuntime consumer, AccountRuntime account) {
         this.consumer = consumer;
-        this.loop = loop;
+        this.account = account;
+        this.loop = account.host().loop();
     }
 
-    /** Sets every timer from the consumer's state and configuration. */
+    /** Sets every timer from the consumer's state and configuration. None runs while the account is suspended. */
     void start() {
+        if (account.suspended()) {
+            stop();
+            return;
+        }
         running = true;
         rescan();
         watchPause();

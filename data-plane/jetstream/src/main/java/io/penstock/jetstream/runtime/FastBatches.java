@@ -64,7 +64,7 @@ final class FastBatches {
         if (config.sealed()) {
             return JsError.STREAM_SEALED.of();
         }
-        ApiError full = Resources.checkPublish(stream, bytes);
+        ApiError full = Resources.checkPublish(stream, command, bytes);
         if (full != null) {
             return full;
         }

@@ -59,6 +59,7 @@ public final class Host {
             CompletableFuture.failedFuture(new IllegalStateException("this node has no way to node " + node));
     private Elsewhere elsewhere = (account, tier) -> Resources.Usage.NONE;
 
+    private Census census = Census.ALONE;
     private final LeaderNews news = new LeaderNews(this);
 
     private final Unanswered unanswered = new Unanswered();
@@ -278,6 +279,15 @@ public final class Host {
     /** What accounts use on other nodes, to be counted towards their limits. */
     public void elsewhere(Elsewhere usage) {
         elsewhere = usage;
+    }
+
+    /** Sets who counts what accounts use on all nodes. */
+    public void census(Census cluster) {
+        census = cluster;
+    }
+
+    Census census() {
+        return census;
     }
 
     /** Requests that wait for a leader to answer them. */

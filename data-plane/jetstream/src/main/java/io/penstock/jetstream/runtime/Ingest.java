@@ -33,6 +33,10 @@ final class Ingest {
         return messages.get();
     }
 
+    long bytes() {
+        return bytes.get();
+    }
+
     void done(int size) {
         done(1, size);
     }

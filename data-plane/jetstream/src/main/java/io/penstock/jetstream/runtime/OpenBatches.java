@@ -116,7 +116,7 @@ final class OpenBatches {
         if (config.sealed()) {
             return JsError.STREAM_SEALED.of();
         }
-        ApiError full = Resources.checkPublish(stream, command.cost());
+        ApiError full = Resources.checkPublish(stream, command, command.cost());
         if (full != null) {
             return full;
         }

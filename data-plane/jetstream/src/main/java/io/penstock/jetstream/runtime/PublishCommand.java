@@ -35,6 +35,7 @@ final class PublishCommand implements Incoming {
     private boolean met;
 
     private boolean early;
+    private StreamQuota.Verdict verdict = StreamQuota.Verdict.OPEN;
 
     private PublishCommand(
             StreamRuntime stream, String subject, String reply, byte[] record, int headersOffset, int payloadOffset) {
@@ -96,6 +97,14 @@ final class PublishCommand implements Incoming {
     /** It came before the group the stream moves to can have heard any. */
     void cameEarly() {
         early = true;
+    }
+
+    StreamQuota.Verdict verdict() {
+        return verdict;
+    }
+
+    void verdict(StreamQuota.Verdict decided) {
+        verdict = decided;
     }
 
     boolean early() {

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.runtime;
 
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.broker.internal.Restriction;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StorageType;
@@ -128,7 +129,14 @@ public final class Resources {
     }
 
     /** Whether there is room for a message of this size, which is on its way; null when there is. */
-    static ApiError checkPublish(StreamRuntime stream, int size) {
+    static ApiError checkPublish(StreamRuntime stream, PublishCommand command, int size) {
+        Restriction restriction = stream.account().restriction();
+        if (restriction.blocksGrowth() && !DeleteMarkers.isMarker(stream.machine(), command)) {
+            return Restrictions.error(restriction);
+        }
+        if (command.verdict() == StreamQuota.Verdict.REFUSED) {
+            return JsError.ACCOUNT_RESOURCES_EXCEEDED.of();
+        }
         StreamConfig config = stream.machine().config();
         boolean memory = config.storage() == StorageType.MEMORY;
         JetStreamLimits limits = limits(stream.account(), config.numReplicas());
@@ -141,7 +149,7 @@ public final class Resources {
             return null;
         }
         AccountRuntime account = stream.account();
-        if (accountMax >= 0) {
+        if (accountMax >= 0 && command.verdict() != StreamQuota.Verdict.GRANTED) {
             account.ledger().settle();
             long waiting = account.ledger().waiting(config.storage()).get() * times(account, config);
             if (used(account, config) + waiting > accountMax) {

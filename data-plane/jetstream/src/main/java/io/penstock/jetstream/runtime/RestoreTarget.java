@@ -32,6 +32,9 @@ public interface RestoreTarget {
 
     /** How it went; one of these is told, on the loop. */
     interface Outcome {
+        /** The stream counts towards the account's limits by now. This is no outcome yet. */
+        default void counted() {}
+
         /** The stream is there; {@code info} shows it. */
         void done(com.fasterxml.jackson.databind.node.ObjectNode info);
 

@@ -35,6 +35,7 @@ public final class StreamRuntime implements StreamEvents {
     private final TreeMap<String, ConsumerRuntime> consumers = new TreeMap<>();
     private final Interest interest;
     private final Ingest ingest;
+    private final StreamQuota quota = new StreamQuota(this);
     private final PublishReplies replies;
     private final PublishResult direct = new PublishResult();
     private final FastBatches fastBatches;
@@ -353,6 +354,9 @@ public final class StreamRuntime implements StreamEvents {
             command.drop();
             return;
         }
+        if (!quota.passes(command)) {
+            return;
+        }
         if (held) {
             park(command);
             return;
@@ -365,7 +369,7 @@ public final class StreamRuntime implements StreamEvents {
             fastBatches.take(command);
             return;
         }
-        ApiError refused = Resources.checkPublish(this, command.cost());
+        ApiError refused = Resources.checkPublish(this, command, command.cost());
         if (refused != null) {
             command.drop();
             refuse(command.reply(), refused);
@@ -573,6 +577,10 @@ public final class StreamRuntime implements StreamEvents {
     /** Messages that wait to be stored. */
     public long waiting() {
         return ingest.messages();
+    }
+
+    StreamQuota quota() {
+        return quota;
     }
 
     Ingest ingest() {

@@ -39,6 +39,10 @@ public final class RestoredStream {
         state.take(progress.within(lastSequence, config.ackPolicy()));
     }
 
+    public int consumers() {
+        return scratch.consumers().size();
+    }
+
     /** Notes what a message's headers say of it; sequences rise. */
     public void message(long sequence, long timestampNanos, byte[] headers) {
         scratch.restored(sequence, timestampNanos, headers, now);

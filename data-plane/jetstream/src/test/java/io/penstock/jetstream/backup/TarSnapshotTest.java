@@ -204,9 +204,9 @@ class TarSnapshotTest {
     void unpackedBytesAreBoundedInsideCompressedBlocksToo() throws IOException {
         terms = new TarSnapshot.Terms(500_000, 0);
         files.put("msgs/1.blk", block(1, 300_000, 1, 2));
-        refuses("unpacks to more than 500000 bytes");
+        refuses("unpacks to more than the storage limit allows");
         files.put("msgs/1.blk", compressed(block(1, 300_000, 1, 2)));
-        refuses("unpacks to more than 500000 bytes");
+        refuses("unpacks to more than the storage limit allows");
     }
 
     @Test
