@@ -23,7 +23,8 @@ final class SystemAccount {
                                 "$SYS.REQ.CLAIMS.DELETE",
                                 "$SYS.REQ.CLAIMS.LIST",
                                 "$SYS.REQ.ACCOUNT.*.CLAIMS.LOOKUP",
-                                "$SYS.REQ.SERVER.PING.IDZ"),
+                                "$SYS.REQ.SERVER.PING.IDZ",
+                                "$SYS.REQ.SERVER.PING.STATSZ"),
                         List.of()),
                 new Permissions.Rules(
                         List.of(

@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Reads what nodes answer on the claims subjects. */
@@ -22,6 +23,26 @@ final class NodeReplies {
     String nodeId(byte[] body) {
         JsonNode id = parse(body).path("id");
         return id.isTextual() ? id.asText() : null;
+    }
+
+    /** The figures in a {@code STATSZ} reply. A node without JetStream has zeros. */
+    Optional<NodeCapacity> capacity(byte[] body) {
+        JsonNode reply = parse(body);
+        JsonNode statsz = reply.path("statsz");
+        if (!statsz.isObject()) {
+            return Optional.empty();
+        }
+        JsonNode jetStream = statsz.path("jetstream");
+        return Optional.of(new NodeCapacity(
+                reply.at("/server/name").asText(),
+                reply.at("/server/tags").valueStream().map(JsonNode::asText).toList(),
+                jetStream.at("/config/max_storage").asLong(),
+                jetStream.at("/stats/reserved_storage").asLong(),
+                jetStream.at("/stats/storage").asLong(),
+                jetStream.at("/config/max_memory").asLong(),
+                jetStream.at("/stats/reserved_memory").asLong(),
+                jetStream.at("/stats/memory").asLong(),
+                statsz.path("connections").asLong()));
     }
 
     /** Adds up the answers of a change that all these nodes should have made. */

@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -147,6 +148,14 @@ public class SystemConnection implements NodeClaims {
             }
         }
         nodes = Set.copyOf(found);
+    }
+
+    /** The figures of the nodes that answer, sorted by name. */
+    public List<NodeCapacity> capacities() {
+        return gather(open(), "$SYS.REQ.SERVER.PING.STATSZ", new byte[0], Integer.MAX_VALUE, PING_LIMIT).stream()
+                .flatMap(body -> replies.capacity(body).stream())
+                .sorted(Comparator.comparing(NodeCapacity::name))
+                .toList();
     }
 
     @Override
