@@ -1,0 +1,146 @@
+# The catalogue: who sells, in which currencies, and the plans. docs/billing-operations.md describes every key.
+#
+# Billing reads this file again when it changes. A version that has a subscriber cannot be changed or removed:
+# add the next version below it. Write amounts with a point and without separators (1234.50).
+
+# Printed on every invoice. Replace it before you issue one.
+seller:
+  name: Example Seller (set seller in plans.yaml)
+  address:
+    - 1 Example Street
+    - Example City
+  country: US
+  # tax_id: US123456789
+
+bank_transfer_instructions: |
+  Pay by bank transfer and give the invoice number as the reference.
+  Ask the seller for the bank details.
+
+payment_terms_days: 14
+
+# minimum_charge: a smaller amount is carried to the next invoice.
+# credit_approval_above: a larger credit needs a second staff member.
+currencies:
+  USD: { minimum_charge: 0.50, credit_approval_above: 500 }
+  EUR: { minimum_charge: 0.50, credit_approval_above: 500 }
+  GBP: { minimum_charge: 0.30, credit_approval_above: 400 }
+  JPY: { minimum_charge: 50, credit_approval_above: 75000 }
+
+# By the customer's country. A country without a rate is not taxed. Which rates apply depends on where the seller is
+# registered, so none is shipped. The two below only show the form.
+tax_rates:
+  # DE: 19%
+  # CH: 8.1%
+
+default_plan: free
+
+plans:
+  free:
+    name: Free
+    description: For trying Penstock and for small projects.
+    versions:
+      - version: 1
+        limits:
+          accounts: 3
+          projects: 3
+          members: 5
+          connections: 150
+          storage_bytes: 15 GiB
+          memory_bytes: 384 MiB
+          streams: 150
+          consumers: 1500
+          subscriptions: 10000
+          payload_bytes: 1 MiB
+          imports: 20
+          exports: 20
+          leaf_nodes: 4
+          max_ack_pending: 20000
+        meters:
+          egress_bytes: { included: 50 GB, capped: true }
+        dunning: { restrict_after_days: 7, suspend_after_days: 14, pending_deletion_after_days: 44 }
+
+  developer:
+    name: Developer
+    description: For a team's first services in production.
+    versions:
+      - version: 1
+        price: { USD: 29, EUR: 27, GBP: 23, JPY: 4400 }
+        limits:
+          accounts: 10
+          projects: 10
+          members: 15
+          connections: 1000
+          storage_bytes: 100 GiB
+          memory_bytes: 2 GiB
+          streams: 1000
+          consumers: 10000
+          subscriptions: 50000
+          payload_bytes: 1 MiB
+          imports: 100
+          exports: 100
+          leaf_nodes: 10
+          max_ack_pending: 50000
+        meters:
+          egress_bytes:
+            included: 100 GB
+            pricing: per_unit
+            unit_price: { USD: 0.09, EUR: 0.085, GBP: 0.072, JPY: 14 }
+          storage_byte_seconds:
+            included: 20 GB-month
+            pricing: per_unit
+            unit_price: { USD: 0.20, EUR: 0.19, GBP: 0.16, JPY: 30 }
+          connections_max:
+            included: 500
+            pricing: package
+            package_size: 100
+            unit_price: { USD: 5, EUR: 4.70, GBP: 4, JPY: 750 }
+        dunning: { restrict_after_days: 7, suspend_after_days: 14, pending_deletion_after_days: 44 }
+
+  pro:
+    name: Pro
+    description: For many services and heavy traffic.
+    versions:
+      - version: 1
+        price: { USD: 199, EUR: 185, GBP: 159, JPY: 30000 }
+        limits:
+          accounts: 50
+          projects: 50
+          members: 100
+          connections: 10000
+          storage_bytes: 1 TiB
+          memory_bytes: 16 GiB
+          streams: 5000
+          consumers: 50000
+          subscriptions: 250000
+          payload_bytes: 8 MiB
+          imports: 500
+          exports: 500
+          leaf_nodes: 50
+          max_ack_pending: 200000
+        meters:
+          egress_bytes:
+            included: 1 TB
+            pricing: graduated
+            tiers:
+              - { up_to: 10 TB, unit_price: { USD: 0.08, EUR: 0.075, GBP: 0.064, JPY: 12 } }
+              - { unit_price: { USD: 0.05, EUR: 0.047, GBP: 0.04, JPY: 7.5 } }
+          storage_byte_seconds:
+            included: 200 GB-month
+            pricing: per_unit
+            unit_price: { USD: 0.15, EUR: 0.14, GBP: 0.12, JPY: 23 }
+          connections_max:
+            included: 2500
+            pricing: package
+            package_size: 100
+            unit_price: { USD: 4, EUR: 3.75, GBP: 3.20, JPY: 600 }
+        dunning: { restrict_after_days: 7, suspend_after_days: 14, pending_deletion_after_days: 44 }
+
+  # Organisations that existed before billing are on this plan, so it must stay.
+  unlimited:
+    name: Unlimited
+    description: No limits and no charges. Staff assign it.
+    public: false
+    versions:
+      - version: 1
+        limits: unlimited
+        dunning: none

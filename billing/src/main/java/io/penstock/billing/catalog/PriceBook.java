@@ -1,0 +1,61 @@
+package io.penstock.billing.catalog;
+
+import java.math.BigDecimal;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The content of a valid catalogue file.
+ *
+ * @param taxRates percent by ISO 3166 country code
+ * @param plans the versions of each plan, oldest first; the plans in the file's order
+ */
+public record PriceBook(
+        Seller seller,
+        String bankTransferInstructions,
+        Map<String, CurrencyTerms> currencies,
+        int paymentTermsDays,
+        Map<String, BigDecimal> taxRates,
+        String defaultPlan,
+        Map<String, List<PlanVersion>> plans) {
+
+    /** The plan of organisations that existed before billing. Every catalogue has it. */
+    public static final String UNLIMITED_PLAN = "unlimited";
+
+    public record Seller(String name, List<String> address, String country, String taxId) {}
+
+    /** Amounts in minor units. */
+    public record CurrencyTerms(long minimumCharge, long creditApprovalThreshold) {}
+
+    public Optional<PlanVersion> newest(String key) {
+        return Optional.ofNullable(plans.get(key)).map(List::getLast);
+    }
+
+    public Optional<PlanVersion> find(String key, int version) {
+        return plans.getOrDefault(key, List.of()).stream()
+                .filter(plan -> plan.version() == version)
+                .findFirst();
+    }
+
+    /** A version that has been sold. Only a process that has not yet read the newest file can miss one. */
+    public PlanVersion version(String key, int version) {
+        return find(key, version)
+                .orElseThrow(() -> new IllegalStateException(
+                        "The catalogue of this process lacks version " + version + " of plan " + key));
+    }
+
+    public PlanVersion defaultVersion() {
+        return plans.get(defaultPlan).getLast();
+    }
+
+    /** The newest version of every plan. */
+    public List<PlanVersion> offers() {
+        return plans.values().stream().map(List::getLast).toList();
+    }
+
+    /** A currency that the catalogue does not list has no minimum charge, and every credit in it needs approval. */
+    public CurrencyTerms terms(String currency) {
+        return currencies.getOrDefault(currency, new CurrencyTerms(0, 0));
+    }
+}

@@ -1,0 +1,52 @@
+package io.penstock.billing.catalog;
+
+import java.math.BigDecimal;
+import java.util.Arrays;
+import java.util.Optional;
+
+/** The meters that a plan can charge for. */
+public enum PricedMeter {
+    /** Bytes delivered to clients. */
+    EGRESS("egress_bytes", "GB", "Egress"),
+    /** Stored bytes times replicas, over time. */
+    STORAGE("storage_byte_seconds", "GB-month", "Storage"),
+    /** The 95th percentile of the hourly maxima. */
+    CONNECTIONS("connections_max", "connections", "Connections");
+
+    private static final BigDecimal BYTES_PER_GB = BigDecimal.TEN.pow(9);
+
+    private final String key;
+    private final String unit;
+    private final String label;
+
+    PricedMeter(String key, String unit, String label) {
+        this.key = key;
+        this.unit = unit;
+        this.label = label;
+    }
+
+    public static Optional<PricedMeter> byKey(String key) {
+        return Arrays.stream(values()).filter(meter -> meter.key.equals(key)).findFirst();
+    }
+
+    public String key() {
+        return key;
+    }
+
+    public String unit() {
+        return unit;
+    }
+
+    public String label() {
+        return label;
+    }
+
+    /** How many raw units (bytes, byte-seconds, connections) make one {@link #unit()} in a month of this length. */
+    public BigDecimal rawPerUnit(long monthSeconds) {
+        return switch (this) {
+            case EGRESS -> BYTES_PER_GB;
+            case STORAGE -> BYTES_PER_GB.multiply(BigDecimal.valueOf(monthSeconds));
+            case CONNECTIONS -> BigDecimal.ONE;
+        };
+    }
+}

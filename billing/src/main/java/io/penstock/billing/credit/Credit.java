@@ -1,0 +1,47 @@
+package io.penstock.billing.credit;
+
+import jakarta.persistence.Column;
+import jakarta.persistence.Entity;
+import jakarta.persistence.EnumType;
+import jakarta.persistence.Enumerated;
+import jakarta.persistence.Id;
+import jakarta.persistence.Table;
+import java.time.Instant;
+
+/** An amount that later invoices are paid from. */
+@Entity
+@Table(name = "credit")
+class Credit {
+    @Id
+    String id;
+
+    /** The order of creation, set by the database. */
+    @Column(insertable = false, updatable = false)
+    Long position;
+
+    String orgId;
+
+    @Enumerated(EnumType.STRING)
+    CreditView.State state;
+
+    String currency;
+    long amount;
+    long remaining;
+    String reason;
+    Instant expiresAt;
+    Instant createdAt;
+
+    /** Null for the organisation's own money, such as an overpayment. */
+    String grantedBy;
+
+    String approvedBy;
+
+    boolean expiredAt(Instant time) {
+        return expiresAt != null && !expiresAt.isAfter(time);
+    }
+
+    CreditView view(Instant now) {
+        return new CreditView(
+                id, state, currency, amount, expiredAt(now) ? 0 : remaining, reason, expiresAt, createdAt);
+    }
+}

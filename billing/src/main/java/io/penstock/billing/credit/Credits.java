@@ -1,0 +1,222 @@
+package io.penstock.billing.credit;
+
+import static io.penstock.billing.ledger.LedgerAccount.CUSTOMER_CREDIT;
+import static io.penstock.billing.ledger.LedgerAccount.GOODWILL;
+
+import io.penstock.billing.catalog.Catalog;
+import io.penstock.billing.clock.BillingClock;
+import io.penstock.billing.credit.CreditView.State;
+import io.penstock.billing.customer.Customer;
+import io.penstock.billing.customer.Customers;
+import io.penstock.billing.ledger.Ledger;
+import io.penstock.billing.ledger.LedgerAccount;
+import io.penstock.billing.store.Ids;
+import io.penstock.billing.store.Sql;
+import io.penstock.billing.store.Transactions;
+import io.penstock.billing.web.Page;
+import io.penstock.billing.web.Problem;
+import io.penstock.billing.web.Texts;
+import io.quarkus.scheduler.Scheduled;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.persistence.EntityManager;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * An organisation's credit balance. Credits pay invoices when these are issued, the soonest to expire first. Methods
+ * run in the caller's transaction unless they say otherwise.
+ */
+@ApplicationScoped
+public class Credits {
+    /** The largest credit or payment, in minor units. */
+    public static final long MAX_AMOUNT = 1_000_000_000_000L;
+
+    private static final int MAX_REASON_LENGTH = 200;
+    private static final int MAX_EXPIRIES_PER_ROUND = 1_000;
+    private static final Instant LATEST_EXPIRY = Instant.parse("9999-01-01T00:00:00Z");
+
+    private final Transactions transactions;
+    private final EntityManager entities;
+    private final Sql sql;
+    private final Customers customers;
+    private final Catalog catalog;
+    private final Ledger ledger;
+    private final BillingClock clock;
+
+    Credits(
+            Transactions transactions,
+            EntityManager entities,
+            Sql sql,
+            Customers customers,
+            Catalog catalog,
+            Ledger ledger,
+            BillingClock clock) {
+        this.transactions = transactions;
+        this.entities = entities;
+        this.sql = sql;
+        this.customers = customers;
+        this.catalog = catalog;
+        this.ledger = ledger;
+        this.clock = clock;
+    }
+
+    /** Gives credit away. Above the catalogue's threshold it waits for {@link #approve}. {@code expiresAt} may be null. */
+    public CreditView grant(String orgId, long amount, String reason, Instant expiresAt, String grantedBy) {
+        requireAmount(amount);
+        if (expiresAt != null && (!expiresAt.isAfter(clock.now()) || expiresAt.isAfter(LATEST_EXPIRY))) {
+            throw Problem.invalid("expires_at", "a time in the future, or null for a credit that does not expire");
+        }
+        transactions.lock(orgId);
+        Customer customer = customers.get(orgId);
+        Credit credit = create(customer, amount, Texts.requiredLine("reason", reason, MAX_REASON_LENGTH));
+        credit.expiresAt = expiresAt;
+        credit.grantedBy = grantedBy;
+        if (amount > catalog.current().terms(customer.currency).creditApprovalThreshold()) {
+            credit.state = State.PENDING_APPROVAL;
+        } else {
+            ledger.transfer(customer, credit.id, credit.reason, GOODWILL, CUSTOMER_CREDIT, amount);
+        }
+        entities.persist(credit);
+        return credit.view(clock.now());
+    }
+
+    /** Approving a granted credit again changes nothing. */
+    public CreditView approve(String orgId, String creditId, String approvedBy) {
+        transactions.lock(orgId);
+        Credit credit = find(orgId, creditId);
+        if (credit.state == State.PENDING_APPROVAL) {
+            if (approvedBy.equals(credit.grantedBy)) {
+                throw Problem.conflict("You granted this credit, so another staff member must approve it.");
+            }
+            if (credit.expiredAt(clock.now())) {
+                throw Problem.conflict("The credit has expired. Grant a new one.");
+            }
+            credit.state = State.GRANTED;
+            credit.approvedBy = approvedBy;
+            ledger.transfer(customers.get(orgId), credit.id, credit.reason, GOODWILL, CUSTOMER_CREDIT, credit.amount);
+        }
+        return credit.view(clock.now());
+    }
+
+    public static void requireAmount(long amount) {
+        if (amount < 1 || amount > MAX_AMOUNT) {
+            throw Problem.invalid("amount", "1 to " + MAX_AMOUNT + ", in the currency's minor unit");
+        }
+    }
+
+    /** Keeps the organisation's own money as credit that never expires. The caller holds the organisation's lock. */
+    public void deposit(Customer customer, long amount, String reason, LedgerAccount from) {
+        Credit credit = create(customer, amount, reason);
+        entities.persist(credit);
+        ledger.transfer(customer, credit.id, reason, from, CUSTOMER_CREDIT, amount);
+    }
+
+    private Credit create(Customer customer, long amount, String reason) {
+        customer.currencyFixed = true;
+        Credit credit = new Credit();
+        credit.id = Ids.next("cred");
+        credit.orgId = customer.orgId;
+        credit.state = State.GRANTED;
+        credit.currency = customer.currency;
+        credit.amount = amount;
+        credit.remaining = amount;
+        credit.reason = reason;
+        credit.createdAt = clock.now();
+        return credit;
+    }
+
+    public CreditView view(String orgId, String creditId) {
+        return find(orgId, creditId).view(clock.now());
+    }
+
+    private Credit find(String orgId, String creditId) {
+        Credit credit = entities.find(Credit.class, creditId);
+        if (credit == null || !credit.orgId.equals(orgId)) {
+            throw Problem.notFound("There is no such credit.");
+        }
+        return credit;
+    }
+
+    public long balance(String orgId) {
+        return balance(orgId, clock.now());
+    }
+
+    public long balance(String orgId, Instant at) {
+        return usable(orgId, at).stream().mapToLong(credit -> credit.remaining).sum();
+    }
+
+    private List<Credit> usable(String orgId, Instant at) {
+        return entities.createQuery("""
+                        from Credit c where c.orgId = ?1 and c.state = ?2 and c.remaining > 0
+                        and (c.expiresAt is null or c.expiresAt > ?3) order by c.expiresAt nulls last, c.position
+                        """, Credit.class)
+                .setParameter(1, orgId)
+                .setParameter(2, State.GRANTED)
+                .setParameter(3, at)
+                .getResultList();
+    }
+
+    /** Takes an invoice's share of the {@link #balance} at {@code at}. The invoice's posting covers the ledger. */
+    public void use(String orgId, String invoiceId, long amount, Instant at) {
+        long left = amount;
+        for (Credit credit : usable(orgId, at)) {
+            long taken = Math.min(left, credit.remaining);
+            if (taken > 0) {
+                credit.remaining -= taken;
+                left -= taken;
+                sql.update("insert into credit_use values (?, ?, ?, ?)", invoiceId, credit.id, orgId, taken);
+            }
+        }
+        if (left != 0) {
+            throw new IllegalStateException("The credit of " + orgId + " is " + left + " short for " + invoiceId);
+        }
+    }
+
+    /** Undoes {@link #use} for a void invoice. The credits keep their expiry. */
+    public void giveBack(String invoiceId) {
+        sql.list(
+                        "select credit_id, amount from credit_use where invoice_id = ?",
+                        row -> Map.entry(row.getString(1), row.getLong(2)),
+                        invoiceId)
+                .forEach(use -> entities.find(Credit.class, use.getKey()).remaining += use.getValue());
+    }
+
+    /** Newest first. {@code cursor} is null for the first page. */
+    public Page<CreditView> list(String orgId, boolean withPending, String cursor, int limit) {
+        Instant now = clock.now();
+        List<CreditView> rows = entities.createQuery("""
+                        from Credit c where c.orgId = ?1 and c.state in ?2
+                        and c.position < coalesce((select p.position from Credit p where p.id = ?3), ?4)
+                        order by c.position desc
+                        """, Credit.class)
+                .setParameter(1, orgId)
+                .setParameter(2, withPending ? List.of(State.values()) : List.of(State.GRANTED))
+                .setParameter(3, cursor == null ? "" : cursor)
+                .setParameter(4, Long.MAX_VALUE)
+                .setMaxResults(limit + 1)
+                .getResultList()
+                .stream()
+                .map(credit -> credit.view(now))
+                .toList();
+        return Page.of(rows, limit, CreditView::id);
+    }
+
+    /** Books what is left of expired credits, each in a transaction of its own. Invoices ignore them even before. */
+    @Scheduled(every = "1m", delayed = "30s", concurrentExecution = Scheduled.ConcurrentExecution.SKIP)
+    public void expire() {
+        transactions
+                .worker(() -> sql.list(
+                        "select org_id, id from credit where remaining > 0 and state = 'GRANTED' and expires_at <= ? limit ?",
+                        row -> Map.entry(row.getString(1), row.getString(2)),
+                        clock.now(),
+                        MAX_EXPIRIES_PER_ROUND))
+                .forEach(due -> transactions.change(due.getKey(), () -> {
+                    Credit credit = find(due.getKey(), due.getValue());
+                    Customer customer = customers.get(credit.orgId);
+                    ledger.transfer(customer, credit.id, "Expired", CUSTOMER_CREDIT, GOODWILL, credit.remaining);
+                    credit.remaining = 0;
+                    return null;
+                }));
+    }
+}

@@ -1,0 +1,137 @@
+package io.penstock.billing.invoice;
+
+import static io.penstock.billing.ledger.LedgerAccount.CASH;
+import static io.penstock.billing.ledger.LedgerAccount.RECEIVABLE;
+
+import io.penstock.billing.clock.BillingClock;
+import io.penstock.billing.credit.Credits;
+import io.penstock.billing.customer.Customer;
+import io.penstock.billing.customer.Customers;
+import io.penstock.billing.invoice.InvoiceView.Kind;
+import io.penstock.billing.invoice.InvoiceView.Status;
+import io.penstock.billing.ledger.Ledger;
+import io.penstock.billing.money.Money;
+import io.penstock.billing.store.Transactions;
+import io.penstock.billing.web.Page;
+import io.penstock.billing.web.Problem;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Event;
+import java.util.List;
+
+/** Issued invoices. Methods run in the caller's transaction, and those that write take the organisation's lock. */
+@ApplicationScoped
+public class Invoices {
+    private final Transactions transactions;
+    private final InvoiceStore store;
+    private final Customers customers;
+    private final Corrections corrections;
+    private final Credits credits;
+    private final Ledger ledger;
+    private final BillingClock clock;
+    private final Event<InvoiceSettled> settled;
+
+    Invoices(
+            Transactions transactions,
+            InvoiceStore store,
+            Customers customers,
+            Corrections corrections,
+            Credits credits,
+            Ledger ledger,
+            BillingClock clock,
+            Event<InvoiceSettled> settled) {
+        this.transactions = transactions;
+        this.store = store;
+        this.customers = customers;
+        this.corrections = corrections;
+        this.credits = credits;
+        this.ledger = ledger;
+        this.clock = clock;
+        this.settled = settled;
+    }
+
+    /** With its lines. Fails with 404 unless it is the organisation's. */
+    public InvoiceView view(String orgId, String invoiceId) {
+        return view(store.get(orgId, invoiceId));
+    }
+
+    private InvoiceView view(Invoice invoice) {
+        return InvoiceView.of(invoice, store.lines(invoice));
+    }
+
+    /** Newest first, without lines. {@code cursor} is null for the first page. */
+    public Page<InvoiceView> list(String orgId, String cursor, int limit) {
+        return Page.of(withoutLines(store.page(orgId, cursor, limit + 1)), limit, InvoiceView::id);
+    }
+
+    /** The open invoices, oldest first, without lines. */
+    public List<InvoiceView> unpaid(String orgId) {
+        return withoutLines(store.withStatus(orgId, Status.OPEN));
+    }
+
+    public long balanceDue(String orgId) {
+        return unpaid(orgId).stream().mapToLong(InvoiceView::amountDue).sum();
+    }
+
+    private static List<InvoiceView> withoutLines(List<Invoice> invoices) {
+        return invoices.stream().map(invoice -> InvoiceView.of(invoice, null)).toList();
+    }
+
+    /**
+     * Books money that has arrived. What the invoice does not need, because it is paid, void or for less, becomes
+     * credit. Each call is another payment.
+     */
+    public InvoiceView recordPayment(String orgId, String invoiceId, long amount, String reference) {
+        Credits.requireAmount(amount);
+        transactions.lock(orgId);
+        Customer customer = customers.get(orgId);
+        Invoice invoice = store.get(orgId, invoiceId);
+        if (invoice.kind == Kind.CREDIT_NOTE) {
+            throw Problem.conflict(invoice.number + " is a credit note and cannot be paid.");
+        }
+        long needed = Math.min(amount, invoice.amountDue());
+        ledger.transfer(customer, invoice.id, "Payment " + reference, CASH, RECEIVABLE, amount);
+        if (amount > needed) {
+            credits.deposit(customer, amount - needed, "Overpayment of " + invoice.number, RECEIVABLE);
+        }
+        invoice.amountPaid += needed;
+        if (needed > 0 && invoice.amountDue() == 0) {
+            invoice.status = Status.PAID;
+            invoice.paidAt = clock.now();
+            settled.fire(new InvoiceSettled(orgId, invoice.id));
+        }
+        return view(invoice);
+    }
+
+    /**
+     * Cancels an open invoice with a credit note. Its charges are not billed again. Credit that it used returns, and a
+     * part payment becomes credit. Voiding a void invoice changes nothing.
+     */
+    public InvoiceView voidInvoice(String orgId, String invoiceId, String note) {
+        transactions.lock(orgId);
+        Invoice invoice = store.get(orgId, invoiceId);
+        if (invoice.status == Status.PAID) {
+            throw Problem.conflict(invoice.number + " is not open and cannot be voided. Refund a paid invoice instead.");
+        }
+        if (invoice.status == Status.OPEN) {
+            corrections.cancel(customers.get(orgId), invoice, note);
+        }
+        return view(invoice);
+    }
+
+    /** Issues a credit note for money that goes back to the customer. The caller sends the money. */
+    public InvoiceView refund(String orgId, String invoiceId, long amount, String note) {
+        Credits.requireAmount(amount);
+        transactions.lock(orgId);
+        Invoice invoice = store.get(orgId, invoiceId);
+        long refundable = invoice.status == Status.PAID ? invoice.amountPaid - invoice.amountRefunded : 0;
+        if (amount > refundable) {
+            throw Problem.invalid(
+                    "amount",
+                    invoice.status == Status.PAID
+                            ? "at most " + Money.format(refundable, invoice.currency) + ", which was paid and not yet refunded"
+                            : "only a paid invoice can be refunded");
+        }
+        corrections.refund(customers.get(orgId), invoice, amount, note);
+        return view(invoice);
+    }
+}

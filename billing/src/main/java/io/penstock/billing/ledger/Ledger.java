@@ -1,0 +1,58 @@
+package io.penstock.billing.ledger;
+
+import io.penstock.billing.clock.BillingClock;
+import io.penstock.billing.customer.Customer;
+import io.penstock.billing.store.Ids;
+import io.penstock.billing.store.Sql;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.util.List;
+import java.util.Map;
+
+/** Double-entry books. The database refuses a posting that does not add up to zero, and any change of an entry. */
+@ApplicationScoped
+public class Ledger {
+    private final Sql sql;
+    private final BillingClock clock;
+
+    Ledger(Sql sql, BillingClock clock) {
+        this.sql = sql;
+        this.clock = clock;
+    }
+
+    /**
+     * @param source the id of the invoice or credit that the posting belongs to
+     * @param amounts debits positive, credits negative
+     */
+    public void post(Customer customer, String source, String memo, Map<LedgerAccount, Long> amounts) {
+        List<LedgerAccount> accounts = List.copyOf(amounts.keySet());
+        sql.update(
+                """
+                insert into ledger_entry (posting_id, org_id, currency, source, memo, posted_at, account, amount)
+                select ?, ?, ?, ?, ?, ?, account, amount from unnest(?::text[], ?::bigint[]) as e (account, amount)
+                where amount <> 0
+                """,
+                Ids.next("post"),
+                customer.orgId,
+                customer.currency,
+                source,
+                memo,
+                clock.now(),
+                accounts.stream().map(LedgerAccount::name).toArray(String[]::new),
+                accounts.stream().mapToLong(amounts::get).toArray());
+    }
+
+    public void transfer(
+            Customer customer, String source, String memo, LedgerAccount debit, LedgerAccount credit, long amount) {
+        post(customer, source, memo, Map.of(debit, amount, credit, -amount));
+    }
+
+    /** Debits less credits. */
+    public long balance(String orgId, LedgerAccount account) {
+        return sql.first(
+                        "select coalesce(sum(amount), 0) from ledger_entry where org_id = ? and account = ?",
+                        row -> row.getLong(1),
+                        orgId,
+                        account)
+                .orElseThrow();
+    }
+}

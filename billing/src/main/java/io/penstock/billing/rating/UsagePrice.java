@@ -1,0 +1,48 @@
+package io.penstock.billing.rating;
+
+import io.penstock.billing.catalog.MeterTerms;
+import io.penstock.billing.catalog.MeterTerms.Tier;
+import java.math.BigDecimal;
+import java.math.RoundingMode;
+
+/**
+ * Prices use beyond an allowance. A quantity such as a GB-month is rarely a finite decimal, so quantities and prices
+ * are numerators over a common denominator, and the caller divides once when it rounds.
+ */
+final class UsagePrice {
+    private UsagePrice() {}
+
+    /** The price, in major units times {@code denominator}, of {@code excess / denominator} units. */
+    static BigDecimal of(MeterTerms terms, String currency, BigDecimal excess, BigDecimal denominator) {
+        if (!terms.priced() || excess.signum() <= 0) {
+            return BigDecimal.ZERO;
+        }
+        BigDecimal firstPrice = terms.tiers().getFirst().unitPrices().get(currency);
+        return switch (terms.pricing()) {
+            case PER_UNIT -> excess.multiply(firstPrice);
+            case GRADUATED -> graduated(terms, currency, excess, denominator);
+            case VOLUME -> excess.multiply(tierOf(terms, excess, denominator).unitPrices().get(currency));
+            case PACKAGE -> excess.divide(terms.packageSize().multiply(denominator), 0, RoundingMode.CEILING)
+                    .multiply(firstPrice)
+                    .multiply(denominator);
+        };
+    }
+
+    private static BigDecimal graduated(MeterTerms terms, String currency, BigDecimal excess, BigDecimal denominator) {
+        BigDecimal price = BigDecimal.ZERO;
+        BigDecimal priced = BigDecimal.ZERO;
+        for (Tier tier : terms.tiers()) {
+            BigDecimal upTo = tier.upTo() == null ? excess : excess.min(tier.upTo().multiply(denominator));
+            price = price.add(upTo.subtract(priced).multiply(tier.unitPrices().get(currency)));
+            priced = upTo;
+        }
+        return price;
+    }
+
+    private static Tier tierOf(MeterTerms terms, BigDecimal excess, BigDecimal denominator) {
+        return terms.tiers().stream()
+                .filter(tier -> tier.upTo() == null || excess.compareTo(tier.upTo().multiply(denominator)) <= 0)
+                .findFirst()
+                .orElseThrow();
+    }
+}

@@ -1,0 +1,105 @@
+package io.penstock.billing.subscription;
+
+import io.penstock.billing.catalog.MeterTerms;
+import io.penstock.billing.catalog.PlanView;
+import io.penstock.billing.catalog.PricedMeter;
+import io.penstock.billing.customer.Customers;
+import io.penstock.billing.money.BillingPeriod;
+import io.penstock.billing.rating.Charge;
+import io.penstock.billing.rating.Fees;
+import io.penstock.billing.rating.Interval;
+import io.penstock.billing.rating.Phase;
+import io.penstock.billing.rating.RatedUsage;
+import io.penstock.billing.rating.Timeline;
+import io.penstock.billing.usage.Usage;
+import io.penstock.billing.usage.UsageTotals;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.math.BigDecimal;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+
+/** Rates the running month with the rules of the invoice, in the caller's transaction. */
+@ApplicationScoped
+public class Estimates {
+    private final Customers customers;
+    private final Subscriptions subscriptions;
+    private final UsageTotals usage;
+
+    Estimates(Customers customers, Subscriptions subscriptions, UsageTotals usage) {
+        this.customers = customers;
+        this.subscriptions = subscriptions;
+        this.usage = usage;
+    }
+
+    public Estimate thisMonth(String orgId) {
+        return withMoreUsage(orgId).apply(Usage.NONE);
+    }
+
+    /**
+     * Rates this month as if the given usage were still to come on the present plan; of two numbers of connections the
+     * higher counts. The stored usage is read once for all calls of the function.
+     */
+    public Function<Usage, Estimate> withMoreUsage(String orgId) {
+        String currency = customers.get(orgId).currency;
+        BillingPeriod period = BillingPeriod.of(subscriptions.now());
+        Timeline timeline = subscriptions.timeline(orgId);
+        Instant nextInvoiceAt = MonthClose.dueAt(BillingPeriod.of(subscriptions.row(orgId).openMonth));
+        Map<Interval, Usage> stored = new HashMap<>();
+        return more -> {
+            Function<Interval, Usage> source = window -> stored.computeIfAbsent(
+                            window, unread -> usage.between(orgId, unread.from(), unread.to(), UsageTotals.EVERYTHING))
+                    .plus(window.to().equals(period.end()) ? more : Usage.NONE);
+            List<RatedUsage> rated = timeline.phases().stream()
+                    .flatMap(phase -> RatedUsage.of(timeline, phase, period, currency, source).stream())
+                    .toList();
+            List<Charge> charges = new ArrayList<>(Fees.due(timeline, period, currency, Map.of()));
+            rated.forEach(use -> use.charge().ifPresent(charges::add));
+            Phase present = timeline.present();
+            return new Estimate(
+                    period,
+                    currency,
+                    charges.stream().map(Estimates::line).toList(),
+                    Arrays.stream(PricedMeter.values()).map(meter -> meter(meter, rated, present)).toList(),
+                    capReached(rated, present),
+                    nextInvoiceAt);
+        };
+    }
+
+    private static Estimate.Line line(Charge charge) {
+        PricedMeter meter = charge.basis().item().meter();
+        return new Estimate.Line(charge.description(), meter == null ? null : meter.key(), charge.amount());
+    }
+
+    private static Estimate.Meter meter(PricedMeter meter, List<RatedUsage> all, Phase present) {
+        List<RatedUsage> rated = all.stream().filter(use -> use.item().meter() == meter).toList();
+        BinaryOperator<BigDecimal> combine = meter == PricedMeter.CONNECTIONS ? BigDecimal::max : BigDecimal::add;
+        BigDecimal cap = meter == PricedMeter.EGRESS ? egressCap(present) : null;
+        return new Estimate.Meter(
+                meter.key(),
+                meter.unit(),
+                PlanView.decimal(rated.stream().map(RatedUsage::quantity).reduce(BigDecimal.ZERO, combine)),
+                PlanView.decimal(
+                        cap != null ? cap : rated.stream().map(RatedUsage::included).reduce(BigDecimal.ZERO, combine)),
+                rated.stream().mapToLong(RatedUsage::amount).sum());
+    }
+
+    /** Only the present phase counts, and against the whole month's allowance. */
+    private static boolean capReached(List<RatedUsage> rated, Phase present) {
+        BigDecimal cap = egressCap(present);
+        return cap != null
+                && rated.stream()
+                        .filter(use -> use.phase().number() == present.number())
+                        .anyMatch(use -> use.item().meter() == PricedMeter.EGRESS && use.quantity().compareTo(cap) >= 0);
+    }
+
+    private static BigDecimal egressCap(Phase phase) {
+        MeterTerms terms = phase.plan().meters().get(PricedMeter.EGRESS);
+        return terms != null && (terms.capped() || phase.trial()) ? terms.included() : null;
+    }
+}

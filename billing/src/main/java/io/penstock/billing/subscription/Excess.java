@@ -1,0 +1,27 @@
+package io.penstock.billing.subscription;
+
+import io.penstock.billing.catalog.Limits;
+import io.penstock.billing.catalog.PlanVersion;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** A limit of which an organisation has handed out more than a plan allows. {@code used} is -1 for unlimited. */
+public record Excess(String limit, long allowed, long used) {
+    /** Only limits that the change lowers count. An override holds on every plan, so it is never lowered. */
+    static List<Excess> of(PlanVersion from, PlanVersion to, Map<String, Long> overrides, Map<String, Long> used) {
+        return Limits.ALL.stream()
+                .filter(limit -> !overrides.containsKey(limit))
+                .filter(limit -> Limits.exceeds(from.limits().get(limit), to.limits().get(limit)))
+                .map(limit -> new Excess(limit, to.limits().get(limit), used.getOrDefault(limit, 0L)))
+                .filter(excess -> Limits.exceeds(excess.used, excess.allowed))
+                .toList();
+    }
+
+    static String describe(List<Excess> excess) {
+        return excess.stream()
+                .map(over -> over.limit + " (" + (over.used == Limits.UNLIMITED ? "unlimited" : over.used + " in use")
+                        + ", " + over.allowed + " allowed)")
+                .collect(Collectors.joining(", "));
+    }
+}

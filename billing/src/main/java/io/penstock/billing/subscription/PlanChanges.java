@@ -1,0 +1,102 @@
+package io.penstock.billing.subscription;
+
+import io.penstock.billing.catalog.Catalog;
+import io.penstock.billing.catalog.PlanVersion;
+import io.penstock.billing.customer.Customer;
+import io.penstock.billing.customer.Customers;
+import io.penstock.billing.invoice.Issuer;
+import io.penstock.billing.money.BillingPeriod;
+import io.penstock.billing.rating.Interval;
+import io.penstock.billing.store.Transactions;
+import io.penstock.billing.web.Etags;
+import io.penstock.billing.web.Problem;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Changes of plan that a tenant or staff ask for. */
+@ApplicationScoped
+public class PlanChanges {
+    private final Transactions transactions;
+    private final Catalog catalog;
+    private final Customers customers;
+    private final Subscriptions subscriptions;
+    private final PlanSchedule schedule;
+    private final Quotes quotes;
+    private final Issuer issuer;
+
+    PlanChanges(
+            Transactions transactions,
+            Catalog catalog,
+            Customers customers,
+            Subscriptions subscriptions,
+            PlanSchedule schedule,
+            Quotes quotes,
+            Issuer issuer) {
+        this.transactions = transactions;
+        this.catalog = catalog;
+        this.customers = customers;
+        this.subscriptions = subscriptions;
+        this.schedule = schedule;
+        this.quotes = quotes;
+        this.issuer = issuer;
+    }
+
+    /**
+     * For staff, in the caller's transaction: the newest version of any plan, at once, whether the organisation fits
+     * it or not. The next monthly invoice settles the fees.
+     */
+    public void assign(String orgId, String planKey) {
+        transactions.lock(orgId);
+        Customer customer = customers.get(orgId);
+        Instant now = subscriptions.now();
+        SubscriptionRow row = schedule.advance(customer, now);
+        PlanVersion plan = quotes.newest(customer, planKey, any -> true);
+        if (customer.closed) {
+            throw Problem.conflict("The organisation is closed.");
+        }
+        if (plan.equals(subscriptions.plan(row)) && row.trialEndsAt == null) {
+            schedule.withdraw(row, now);
+        } else {
+            subscriptions.start(customer, row, plan, now, null);
+        }
+    }
+
+    /** A tenant's choice, in transactions of its own. {@code ifMatch} may be null. */
+    void choose(String orgId, String planKey, String ifMatch, Instant now) {
+        transactions.change(orgId, () -> apply(orgId, accepted(orgId, planKey, ifMatch, now), now));
+    }
+
+    private Quote accepted(String orgId, String planKey, String ifMatch, Instant now) {
+        Customer customer = customers.get(orgId);
+        SubscriptionRow row = schedule.advance(customer, now);
+        Etags.check(ifMatch, Etags.of(row.revision));
+        Quote quote = quotes.quote(customer, row, planKey, now);
+        if (!quote.refusals().isEmpty()) {
+            throw quote.refusals().getFirst();
+        }
+        return quote;
+    }
+
+    /** Returns the id of the invoice, if one is issued. */
+    private Optional<String> apply(String orgId, Quote quote, Instant now) {
+        Customer customer = customers.get(orgId);
+        SubscriptionRow row = subscriptions.row(orgId);
+        PlanVersion target = quote.target();
+        switch (quote.action()) {
+            case KEEP -> schedule.withdraw(row, now);
+            case DOWNGRADE -> schedule.schedule(customer, row, target, now);
+            case START_TRIAL -> {
+                subscriptions.start(customer, row, target, now, now.plus(Duration.ofDays(target.trialDays())));
+                schedule.schedule(customer, row, catalog.current().defaultVersion(), now);
+            }
+            case UPGRADE, UPGRADE_BILLED_LATER -> subscriptions.start(customer, row, target, now, null);
+        }
+        if (quote.action() != Quote.Action.UPGRADE) {
+            return Optional.empty();
+        }
+        Interval restOfMonth = new Interval(now, BillingPeriod.of(now).end());
+        return Optional.of(issuer.issue(customer, quote.draft(), new Issuer.Occasion(restOfMonth, now, false, null, null)));
+    }
+}

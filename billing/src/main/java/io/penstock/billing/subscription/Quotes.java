@@ -1,0 +1,142 @@
+package io.penstock.billing.subscription;
+
+import io.penstock.billing.catalog.Catalog;
+import io.penstock.billing.catalog.PlanVersion;
+import io.penstock.billing.catalog.PriceBook;
+import io.penstock.billing.customer.Customer;
+import io.penstock.billing.invoice.Draft;
+import io.penstock.billing.invoice.InvoiceView;
+import io.penstock.billing.invoice.Invoices;
+import io.penstock.billing.invoice.Issuer;
+import io.penstock.billing.money.BillingPeriod;
+import io.penstock.billing.rating.Charge;
+import io.penstock.billing.rating.Fees;
+import io.penstock.billing.rating.Timeline;
+import io.penstock.billing.subscription.Quote.Action;
+import io.penstock.billing.tax.Tax;
+import io.penstock.billing.tax.TaxRates;
+import io.penstock.billing.web.Problem;
+import jakarta.inject.Singleton;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Works out what a tenant's choice of plan means, without changing anything. */
+@Singleton
+class Quotes {
+    private static final Draft NO_CHARGE = new Draft(List.of(), Tax.NONE, 0);
+
+    private final Catalog catalog;
+    private final Subscriptions subscriptions;
+    private final PlanSchedule schedule;
+    private final Issuer issuer;
+    private final Invoices invoices;
+    private final TaxRates taxRates;
+
+    Quotes(
+            Catalog catalog,
+            Subscriptions subscriptions,
+            PlanSchedule schedule,
+            Issuer issuer,
+            Invoices invoices,
+            TaxRates taxRates) {
+        this.catalog = catalog;
+        this.subscriptions = subscriptions;
+        this.schedule = schedule;
+        this.issuer = issuer;
+        this.invoices = invoices;
+        this.taxRates = taxRates;
+    }
+
+    Quote quote(Customer customer, SubscriptionRow row, String planKey, Instant now) {
+        PlanVersion present = subscriptions.plan(row);
+        String defaultPlan = catalog.current().defaultPlan();
+        PlanVersion target = clean(planKey).equals(present.key())
+                ? present
+                : newest(customer, planKey, plan -> plan.isPublic() || plan.key().equals(defaultPlan));
+        List<Problem> refusals = new ArrayList<>();
+        if (customer.closed) {
+            refusals.add(Problem.conflict("The organisation is closed."));
+        }
+        boolean keep = target.key().equals(present.key());
+        if (target.priced() && !customer.hasCompleteProfile() && (!keep || row.trialEndsAt != null)) {
+            refusals.add(Problem.of(
+                    422,
+                    "validation_failed",
+                    "A paid plan needs a complete billing profile: legal name, address, city and country."));
+        }
+        if (keep) {
+            return new Quote(Action.KEEP, target, now, NO_CHARGE, List.of(), refusals);
+        }
+        boolean upgrade = target.price(customer.currency) > present.price(customer.currency)
+                || (target.priced() && !present.priced());
+        if (upgrade) {
+            invoices.unpaid(customer.orgId).stream()
+                    .filter(invoice -> !invoice.dueAt().isAfter(now))
+                    .findFirst()
+                    .ifPresent(invoice -> refusals.add(overdue(invoice)));
+        }
+        List<Excess> excess = schedule.excess(customer, row, target);
+        // Giving up a trial must stay possible, or a trial that was confirmed could not be cancelled.
+        if (!excess.isEmpty() && (row.trialEndsAt == null || target.priced())) {
+            refusals.add(infeasible(target, excess));
+        }
+        if (!upgrade) {
+            return new Quote(
+                    Action.DOWNGRADE, target, PlanSchedule.effectiveAt(row, target, now), NO_CHARGE, excess, refusals);
+        }
+        if (target.trialDays() > 0 && !row.trialUsed && !present.priced()) {
+            return new Quote(Action.START_TRIAL, target, now, NO_CHARGE, excess, refusals);
+        }
+        List<Charge> charges = prorations(customer, target, now);
+        Draft plain = Draft.of(charges, taxRates.of(customer), 0, 0, 0);
+        return plain.total() > 0 && plain.total() >= catalog.current().terms(customer.currency).minimumCharge()
+                ? new Quote(Action.UPGRADE, target, now, issuer.draft(customer, charges, now), excess, refusals)
+                : new Quote(Action.UPGRADE_BILLED_LATER, target, now, plain, excess, refusals);
+    }
+
+    /** The new plan for the rest of the month, less unused time that was billed. Other fees wait for the monthly run. */
+    private List<Charge> prorations(Customer customer, PlanVersion target, Instant now) {
+        BillingPeriod period = BillingPeriod.of(now);
+        Timeline timeline = subscriptions.timeline(customer.orgId).changedTo(target, false, now);
+        return Fees.due(timeline, period, customer.currency, issuer.billed(customer.orgId, period)).stream()
+                .filter(fee -> fee.amount() < 0 || fee.basis().item().phase() == timeline.present().number())
+                .toList();
+    }
+
+    /** The newest version of a plan among those that the caller may choose. */
+    PlanVersion newest(Customer customer, String planKey, Predicate<PlanVersion> allowed) {
+        PriceBook book = catalog.current();
+        PlanVersion plan = book.newest(clean(planKey))
+                .filter(allowed)
+                .orElseThrow(() -> Problem.invalid(
+                        "plan",
+                        "one of " + book.offers().stream().filter(allowed).map(PlanVersion::key).collect(Collectors.joining(", "))));
+        if (plan.priced() && !book.currencies().containsKey(customer.currency)) {
+            throw Problem.invalid(
+                    "plan", "it is not sold in " + customer.currency + "; choose another currency in the billing profile");
+        }
+        return plan;
+    }
+
+    private static String clean(String planKey) {
+        return planKey == null ? "" : planKey.strip().toLowerCase(Locale.ROOT);
+    }
+
+    private static Problem overdue(InvoiceView invoice) {
+        return Problem.of(402, "payment_required", "Invoice " + invoice.number() + " is overdue. Pay it before you upgrade.");
+    }
+
+    private static Problem infeasible(PlanVersion target, List<Excess> excess) {
+        return Problem.of(
+                409,
+                "plan_not_feasible",
+                "The organisation is over these limits of the " + target.name() + " plan: " + Excess.describe(excess)
+                        + ". Lower the accounts' limits or remove what you do not need, then try again.",
+                Map.of("excess", excess));
+    }
+}

@@ -1,0 +1,178 @@
+package io.penstock.billing.subscription;
+
+import io.penstock.billing.catalog.Catalog;
+import io.penstock.billing.catalog.PlanVersion;
+import io.penstock.billing.catalog.PlanView;
+import io.penstock.billing.customer.Customer;
+import io.penstock.billing.customer.Customers;
+import io.penstock.billing.invoice.Draft;
+import io.penstock.billing.money.BillingPeriod;
+import io.penstock.billing.rating.StorageEstimate;
+import io.penstock.billing.store.Transactions;
+import io.penstock.billing.web.Bodies;
+import io.penstock.billing.web.Etags;
+import io.penstock.billing.web.Problem;
+import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.validation.constraints.NotBlank;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.HeaderParam;
+import jakarta.ws.rs.PUT;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.QueryParam;
+import jakarta.ws.rs.core.Response;
+import java.time.Instant;
+import java.util.List;
+import java.util.regex.Pattern;
+
+/** An organisation's subscription, the preview of a change, and what storage costs on its plan. */
+@Path("/internal/v1")
+@Produces("application/json")
+@RunOnVirtualThread
+public class SubscriptionResource {
+    private static final Pattern BYTE_COUNT = Pattern.compile("\\d{1,17}");
+
+    private final Transactions transactions;
+    private final Catalog catalog;
+    private final Customers customers;
+    private final Subscriptions subscriptions;
+    private final PlanSchedule schedule;
+    private final Quotes quotes;
+    private final PlanChanges changes;
+    private final Entitled entitled;
+    private final Bodies bodies;
+
+    record Choice(@NotBlank String plan) {}
+
+    record View(
+            PlanView plan,
+            String status,
+            Instant periodStart,
+            Instant periodEnd,
+            Instant trialEndsAt,
+            Upcoming scheduled,
+            Object standing,
+            String etag) {}
+
+    record Upcoming(String plan, int version, String name, Instant effectiveAt, List<Excess> excess) {}
+
+    record Preview(
+            String plan,
+            String kind,
+            Instant effectiveAt,
+            String currency,
+            List<PreviewLine> lines,
+            long subtotal,
+            long tax,
+            long creditsApplied,
+            long total,
+            boolean feasible,
+            List<Excess> excess,
+            List<String> blockers) {}
+
+    record PreviewLine(String description, long amount) {}
+
+    SubscriptionResource(
+            Transactions transactions,
+            Catalog catalog,
+            Customers customers,
+            Subscriptions subscriptions,
+            PlanSchedule schedule,
+            Quotes quotes,
+            PlanChanges changes,
+            Entitled entitled,
+            Bodies bodies) {
+        this.transactions = transactions;
+        this.catalog = catalog;
+        this.customers = customers;
+        this.subscriptions = subscriptions;
+        this.schedule = schedule;
+        this.quotes = quotes;
+        this.changes = changes;
+        this.entitled = entitled;
+        this.bodies = bodies;
+    }
+
+    @GET
+    @Path("/orgs/{org}/subscription")
+    public Response get(@PathParam("org") String org) {
+        View view = transactions.change(org, () -> view(customers.get(org), subscriptions.now()));
+        return Etags.answer(view, view.etag());
+    }
+
+    @PUT
+    @Path("/orgs/{org}/subscription")
+    public Response put(@PathParam("org") String org, @HeaderParam("If-Match") String ifMatch, byte[] body) {
+        changes.choose(org, bodies.read(body, Choice.class).plan(), ifMatch, subscriptions.now());
+        return get(org);
+    }
+
+    @GET
+    @Path("/orgs/{org}/subscription/preview")
+    public Response preview(@PathParam("org") String org, @QueryParam("plan") String plan) {
+        return Response.ok(transactions.change(org, () -> previewAt(customers.get(org), plan, subscriptions.now())))
+                .build();
+    }
+
+    @GET
+    @Path("/orgs/{org}/usage/estimate")
+    public StorageEstimate estimate(@PathParam("org") String org, @QueryParam("storage_bytes") String bytes) {
+        if (bytes == null || !BYTE_COUNT.matcher(bytes.strip()).matches()) {
+            throw Problem.invalid("storage_bytes", "a whole number of bytes with at most 17 digits");
+        }
+        return transactions.tenant(
+                org,
+                () -> StorageEstimate.of(
+                        subscriptions.current(org).plan(), customers.get(org).currency, Long.parseLong(bytes.strip())));
+    }
+
+    private View view(Customer customer, Instant now) {
+        SubscriptionRow row = schedule.advance(customer, now);
+        BillingPeriod period = BillingPeriod.of(now);
+        return new View(
+                PlanView.of(subscriptions.plan(row), customer.currency),
+                row.trialEndsAt == null ? "active" : "trialing",
+                period.start(),
+                period.end(),
+                row.trialEndsAt,
+                upcoming(customer, row),
+                entitled.standing(customer.orgId),
+                Etags.of(row.revision));
+    }
+
+    private Upcoming upcoming(Customer customer, SubscriptionRow row) {
+        if (row.scheduledPlan == null && row.moveVersion == null) {
+            return null;
+        }
+        boolean chosen = row.scheduledPlan != null;
+        PlanVersion plan = chosen
+                ? catalog.current().version(row.scheduledPlan, row.scheduledVersion)
+                : catalog.current().version(row.planKey, row.moveVersion);
+        Instant at = chosen ? (row.retryAt == null ? row.scheduledAt : row.retryAt) : row.moveAt;
+        return new Upcoming(plan.key(), plan.version(), plan.name(), at, schedule.excess(customer, row, plan));
+    }
+
+    private Preview previewAt(Customer customer, String planKey, Instant now) {
+        Quote quote = quotes.quote(customer, schedule.advance(customer, now), planKey, now);
+        Draft draft = quote.draft();
+        List<PreviewLine> lines = quote.action() == Quote.Action.START_TRIAL
+                ? List.of(new PreviewLine("Trial of " + quote.target().trialDays() + " days, without charge", 0))
+                : draft.lines().stream()
+                        .map(line -> new PreviewLine(line.charge().description(), line.charge().amount()))
+                        .toList();
+        return new Preview(
+                quote.target().key(),
+                quote.action().kind,
+                quote.effectiveAt(),
+                customer.currency,
+                lines,
+                draft.subtotal(),
+                draft.tax(),
+                draft.creditsApplied(),
+                draft.total(),
+                quote.refusals().stream().noneMatch(refusal -> refusal.code().equals("plan_not_feasible")),
+                quote.excess(),
+                quote.refusals().stream().map(Problem::getMessage).toList());
+    }
+}
