@@ -5,6 +5,9 @@ import io.penstock.controlplane.access.InvitationResource.InvitationCreate;
 import io.penstock.controlplane.access.InvitationResource.InvitationPreview;
 import io.penstock.controlplane.audit.Audit;
 import io.penstock.controlplane.org.OrganizationRepository;
+import io.penstock.controlplane.plan.Limit;
+import io.penstock.controlplane.plan.Pool;
+import io.penstock.controlplane.plan.Room;
 import io.penstock.controlplane.project.ProjectRepository;
 import io.penstock.controlplane.tenancy.Locator;
 import io.penstock.controlplane.tenancy.Principal;
@@ -80,6 +83,9 @@ public class Invitations {
     @Inject
     Clock clock;
 
+    @Inject
+    Pool pool;
+
     /** A row and the mail that is to go out when its transaction has ended. */
     record Sent(InvitationEntity row, Runnable mail) {}
 
@@ -92,6 +98,7 @@ public class Invitations {
             throw ProblemException.of(
                     ErrorCode.ALREADY_EXISTS, "The address belongs to a member already. Give the role to that member.");
         }
+        pool.room(scope).requireOneMore(Limit.MEMBERS);
         Instant now = clock.instant();
         endExpired(scope, email, now);
         String token = secrets.token(32);
@@ -134,6 +141,7 @@ public class Invitations {
     }
 
     Sent resend(Scope scope, String id) {
+        pool.lock(scope.orgId());
         InvitationEntity row = invitations.locked(scope, id);
         requireOpen(row.state(clock.instant()), true);
         roles.requireMayGive(scope, row.role(), row.projectId);
@@ -144,6 +152,11 @@ public class Invitations {
             throw ProblemException.of(
                             ErrorCode.RATE_LIMITED, "A mail goes out once a minute and five times more at most.")
                     .header("Retry-After", Long.toString(seconds));
+        }
+        // Counted before the state is read: an invitation that expires in between is then checked, not missed.
+        Room room = pool.room(scope);
+        if (row.state(clock.instant()) == InvitationState.EXPIRED) {
+            room.requireOneMore(Limit.MEMBERS);
         }
         String token = secrets.token(32);
         row.secretHash = TokenFormat.hash(token);
@@ -218,9 +231,11 @@ public class Invitations {
     private <T> T bySecret(String token, BiFunction<InvitationEntity, String, T> work) {
         String hash = TokenFormat.hash(token);
         return tenancy.bySecret(hash, () -> invitations.organizationOf(hash), org -> {
+                    // The seat of an invitation that is about to expire must not be given away while it is accepted.
+                    pool.lock(org);
                     InvitationEntity row = invitations.lockedBySecret(hash).orElseThrow(ProblemException::notFound);
                     requireOpen(row.state(clock.instant()), false);
-                    if (!"active".equals(organizations.findById(org).state)) {
+                    if (!"active".equals(organizations.findById(org).state) || pool.standing(org).suspended()) {
                         throw ProblemException.of(ErrorCode.STATE_CONFLICT, "The organisation is not active.");
                     }
                     return work.apply(row, org);

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.audit.Audit;
 import io.penstock.controlplane.credential.TemplateCheck;
 import io.penstock.controlplane.operation.Outcome;
+import io.penstock.controlplane.plan.Pool;
+import io.penstock.controlplane.plan.Room;
 import io.penstock.controlplane.sharing.ExportRepository;
 import io.penstock.controlplane.sharing.ImportRepository;
 import io.penstock.controlplane.tenancy.Permission;
@@ -56,6 +58,12 @@ public class AccountChanges {
     @Inject
     ObjectMapper json;
 
+    @Inject
+    Pool pool;
+
+    @Inject
+    AccountPool shares;
+
     /** Checks everything that needs no database. */
     void validate(PermissionSet permissions, List<SubjectMapping> mappings) {
         if (permissions != null) {
@@ -67,13 +75,17 @@ public class AccountChanges {
     }
 
     /** The body of a patch, with the limit of a new account in the place of each limit that is null. */
-    byte[] withDefaultLimits(ObjectNode patch) {
+    byte[] withDefaultLimits(ObjectNode patch, DefaultLimits fitted) {
         ObjectNode out = patch.deepCopy();
-        JsonNode initial = json.valueToTree(AccountLimits.initial());
+        JsonNode initial = json.valueToTree(fitted.account());
         JsonNode limits = out.path("limits");
         replaceNulls(limits, initial);
         replaceNulls(limits.path("jetstream"), initial.path("jetstream"));
-        limits.path("tiers").forEach(tier -> replaceNulls(tier, initial.path("jetstream")));
+        List<String> tiers = limits.path("tiers").propertyStream().map(Map.Entry::getKey).toList();
+        if (!tiers.isEmpty()) {
+            JsonNode ofTier = json.valueToTree(fitted.tier(tiers));
+            limits.path("tiers").forEach(tier -> replaceNulls(tier, ofTier));
+        }
         return out.toString().getBytes(StandardCharsets.UTF_8);
     }
 
@@ -88,10 +100,10 @@ public class AccountChanges {
     }
 
     /** Fills a new account's settings in, before it is written first. */
-    void apply(AccountEntity row, AccountResource.AccountCreate form, boolean protectedByProject) {
+    void apply(AccountEntity row, AccountResource.AccountCreate form, boolean protectedByProject, DefaultLimits fitted) {
         row.deletionProtection = form.deletionProtection() == null ? protectedByProject : form.deletionProtection();
         if (form.limits() != null) {
-            row.limits = factory.write(form.limits().onto(AccountLimits.initial()));
+            row.limits = factory.write(form.limits().onto(fitted.account(), fitted));
         }
         if (form.defaultPermissions() != null) {
             row.defaultPermissions = factory.write(form.defaultPermissions().withDefaults());
@@ -109,6 +121,7 @@ public class AccountChanges {
             ObjectNode raw,
             AccountResource.AccountPatch patch,
             AccountUse.Use use) {
+        Room room = patch.limits() == null ? null : pool.room(scope);
         AccountEntity row = accounts.get(scope, id);
         scope.require(Permission.ACCOUNTS_WRITE);
         Etags.check(ifMatch, Etags.ofVersion(row.version));
@@ -116,7 +129,7 @@ public class AccountChanges {
         change.name(patch.name());
         change.protection(patch.deletionProtection());
         if (patch.limits() != null) {
-            change.limits(patch.limits().onto(change.before.limits()), use);
+            change.limits(scope, room, patch.limits().onto(change.before.limits(), new DefaultLimits(room, id)), use);
         }
         if (raw.has("default_permissions")) {
             change.permissions(patch.defaultPermissions());
@@ -167,7 +180,7 @@ public class AccountChanges {
             }
         }
 
-        void limits(AccountLimits next, AccountUse.Use use) {
+        void limits(Scope scope, Room room, AccountLimits next, AccountUse.Use use) {
             if (!next.equals(before.limits())) {
                 AccountUse.requireRoom(
                         before.limits(),
@@ -175,6 +188,8 @@ public class AccountChanges {
                         use,
                         exports.count("accountId", row.id),
                         imports.count("accountId", row.id));
+                AccountUse.requireReserved(before.limits(), next, use, room);
+                shares.change(scope, room, row, next);
                 made.put("limits", Map.of("from", before.limits(), "to", next));
                 row.limits = factory.write(next);
                 broker = true;

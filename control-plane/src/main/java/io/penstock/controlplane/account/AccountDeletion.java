@@ -5,6 +5,9 @@ import io.penstock.controlplane.credential.UserRepository;
 import io.penstock.controlplane.operation.DueTasks;
 import io.penstock.controlplane.operation.Operations;
 import io.penstock.controlplane.operation.Outcome;
+import io.penstock.controlplane.plan.Limit;
+import io.penstock.controlplane.plan.Pool;
+import io.penstock.controlplane.plan.Room;
 import io.penstock.controlplane.project.ProjectEntity;
 import io.penstock.controlplane.project.ProjectRepository;
 import io.penstock.controlplane.sharing.ExportRepository;
@@ -62,6 +65,12 @@ public class AccountDeletion {
     @Inject
     Clock clock;
 
+    @Inject
+    Pool pool;
+
+    @Inject
+    AccountPool pooled;
+
     @ConfigProperty(name = "penstock.restore-window", defaultValue = "168h")
     Duration window;
 
@@ -69,6 +78,7 @@ public class AccountDeletion {
     record Result(Operations.View operation, Outcome<Operations.View> outcome) {}
 
     Result delete(Scope scope, String id, String ifMatch, Map<String, Object> use) {
+        pool.lock(scope.orgId());
         AccountEntity row = accounts.get(scope, id);
         scope.require(Permission.ACCOUNTS_WRITE);
         Etags.require(ifMatch, Etags.ofVersion(row.version));
@@ -77,6 +87,7 @@ public class AccountDeletion {
                     ErrorCode.DELETION_PROTECTED,
                     "The account is protected from deletion. Set deletion_protection to false first.");
         }
+        pooled.delete(scope, row);
         row.state = "deleted";
         row.deletedAt = clock.instant();
         row.purgeAt = row.deletedAt.plus(window);
@@ -102,6 +113,7 @@ public class AccountDeletion {
     }
 
     Result restore(Scope scope, String id) {
+        Room room = pool.room(scope);
         AccountEntity row = accounts.any(scope, id);
         scope.require(Permission.ACCOUNTS_WRITE);
         if (!"deleted".equals(row.state)) {
@@ -112,6 +124,7 @@ public class AccountDeletion {
                                     : "The account is not deleted.")
                     .param("state", row.state);
         }
+        pooled.restore(scope, room, row);
         row.state = "active";
         row.deletedAt = null;
         row.purgeAt = null;
@@ -119,6 +132,7 @@ public class AccountDeletion {
         changes.touch(scope, row);
         ProjectEntity project = projects.findById(row.projectId);
         if (project.deletedAt != null) {
+            room.requireOneMore(Limit.PROJECTS);
             project.deletedAt = null;
             project.updatedAt = clock.instant();
             projects.flush();

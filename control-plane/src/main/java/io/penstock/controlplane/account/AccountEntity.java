@@ -39,6 +39,19 @@ public class AccountEntity extends TenantEntity {
     /** JSON list of {@link SubjectMapping}. */
     public String mappings = "[]";
 
+    /** What the broker refuses the account, in the form of {@code Restriction.because}; null for nothing. */
+    public String restriction;
+
+    /** The generation in which the restriction last changed. */
+    @Column(name = "restriction_generation")
+    public long restrictionGeneration;
+
+    /** Whether the broker counts each JetStream limit as one sum over the account, which a bounded pool needs. */
+    public boolean pooled;
+
+    /** JSON of {@link Hold}, or null. */
+    public String held;
+
     @Column(name = "deleted_at")
     public Instant deletedAt;
 

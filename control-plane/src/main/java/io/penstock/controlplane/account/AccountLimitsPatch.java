@@ -61,13 +61,13 @@ public record AccountLimitsPatch(
         }
     }
 
-    /** The limits with these set. Fails with 422 when they do not fit together. */
-    AccountLimits onto(AccountLimits old) {
+    /** The limits with these set, and `defaults` where neither has a value. Fails with 422 when they do not fit together. */
+    AccountLimits onto(AccountLimits old, DefaultLimits defaults) {
         check();
         AccountLimits.JetStream flat = old.jetstream();
         Map<String, AccountLimits.JetStream> perTier = old.tiers();
         if (jetstream != null) {
-            flat = jetstream.onto("limits.jetstream.", flat == null ? AccountLimits.JetStream.initial() : flat);
+            flat = jetstream.onto("limits.jetstream.", flat == null ? defaults.account().jetstream() : flat);
             perTier = null;
         } else if (tiers != null) {
             Map<String, AccountLimits.JetStream> fresh = new TreeMap<>();
@@ -76,8 +76,7 @@ public record AccountLimitsPatch(
                     limits.onto(
                             "limits.tiers." + tier + ".",
                             old.tiers() == null || !old.tiers().containsKey(tier)
-                                    ? AccountLimits.JetStream.initial()
-                                    : old.tiers().get(tier))));
+                                    ? defaults.tier(tiers.keySet()) : old.tiers().get(tier))));
             flat = null;
             perTier = fresh;
         }

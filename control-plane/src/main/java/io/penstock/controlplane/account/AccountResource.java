@@ -6,6 +6,7 @@ import io.penstock.controlplane.operation.Commands;
 import io.penstock.controlplane.operation.DryRuns;
 import io.penstock.controlplane.operation.Operations;
 import io.penstock.controlplane.operation.Outcome;
+import io.penstock.controlplane.plan.Pool;
 import io.penstock.controlplane.project.ProjectEntity;
 import io.penstock.controlplane.project.ProjectRepository;
 import io.penstock.controlplane.tenancy.Permission;
@@ -94,6 +95,12 @@ public class AccountResource {
 
     @Inject
     Idempotency idempotency;
+
+    @Inject
+    Pool pool;
+
+    @Inject
+    Holds holds;
 
     @ConfigProperty(name = "penstock.client-urls")
     List<String> clientUrls;
@@ -204,11 +211,13 @@ public class AccountResource {
     public Response create(@PathParam("project") String project, @QueryParam("dry_run") boolean dryRun, byte[] body) {
         AccountCreate form = bodies.read(body, AccountCreate.class);
         changes.validate(form.defaultPermissions(), form.mappings());
+        holds.release(request.principal(), project);
         return commands.create(
                 project, dryRun, body, "/v1/accounts/", scope -> Outcome.created(make(scope, project, form)));
     }
 
     private Account make(Scope scope, String project, AccountCreate form) {
+        pool.lock(scope.orgId());
         ProjectEntity parent = projects.get(scope, project);
         scope.require(Permission.ACCOUNTS_WRITE);
         AccountEntity row = factory.create(
@@ -216,7 +225,7 @@ public class AccountResource {
                 project,
                 factory.nextAccountId(),
                 form.name(),
-                fresh -> changes.apply(fresh, form, parent.isProduction()));
+                (fresh, defaults) -> changes.apply(fresh, form, parent.isProduction(), defaults));
         factory.createGroup(scope, row.id, factory.nextGroupId(), Accounts.DEFAULT_GROUP, "", null);
         return views.account(row);
     }
@@ -240,17 +249,23 @@ public class AccountResource {
             @QueryParam("dry_run") boolean dryRun,
             byte[] body) {
         ObjectNode raw = bodies.object(body);
-        AccountPatch patch = bodies.read(changes.withDefaultLimits(raw), AccountPatch.class);
+        DefaultLimits defaults = raw.hasNonNull("limits") ? defaultsFor(id) : null;
+        AccountPatch patch = bodies.read(defaults == null ? body : changes.withDefaultLimits(raw, defaults), AccountPatch.class);
         changes.validate(patch.defaultPermissions(), patch.mappings());
-        AccountUse.Use now = patch.limits() == null ? null : useFor(id, patch.limits());
+        AccountUse.Use now = patch.limits() == null ? null : useFor(id, patch.limits(), defaults);
         Function<Scope, Outcome<Account>> work = scope -> changes.update(scope, id, ifMatch, raw, patch, now);
         return commands.update(id, dryRun, work);
     }
 
-    private AccountUse.Use useFor(String id, AccountLimitsPatch patch) {
+    private DefaultLimits defaultsFor(String id) {
+        holds.release(request.principal(), id);
+        return tenancy.onResource(request.principal(), id, scope -> new DefaultLimits(pool.room(scope), id));
+    }
+
+    private AccountUse.Use useFor(String id, AccountLimitsPatch patch, DefaultLimits defaults) {
         AccountLimits old = tenancy.onResource(
                 request.principal(), id, scope -> views.limits(load(scope, id, Permission.ACCOUNTS_WRITE)));
-        return use.forChange(id, old, patch.onto(old));
+        return use.forChange(id, old, patch.onto(old, defaults));
     }
 
     @DELETE
@@ -280,6 +295,7 @@ public class AccountResource {
     @Consumes("application/json")
     public Response restore(@PathParam("account") String id, @QueryParam("dry_run") boolean dryRun, byte[] body) {
         bodies.nothing(body);
+        holds.release(request.principal(), id);
         if (dryRun) {
             return Response.ok(
                             dryRuns.of(id, scope -> deletion.restore(scope, id).outcome()))

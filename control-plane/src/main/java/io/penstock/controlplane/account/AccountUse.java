@@ -3,6 +3,9 @@ package io.penstock.controlplane.account;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.broker.Broker;
 import io.penstock.controlplane.broker.JetStream;
+import io.penstock.controlplane.plan.Amounts;
+import io.penstock.controlplane.plan.Limit;
+import io.penstock.controlplane.plan.Room;
 import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -22,16 +25,16 @@ public class AccountUse {
     @Inject
     Broker broker;
 
-    /** Use of one kind of streams. */
-    record Part(long streams, long consumers, long memoryBytes, long storageBytes) {
-        static final Part NONE = new Part(0, 0, 0, 0);
+    /** Use of one kind of streams, for one replica. A stream has "taken" what it stores or what it reserves, whichever is more. */
+    record Part(long streams, long consumers, long memoryBytes, long storageBytes, long memoryTaken, long storageTaken) {
+        static final Part NONE = new Part(0, 0, 0, 0, 0, 0);
 
         Part plus(Part other) {
             return new Part(
                     streams + other.streams,
                     consumers + other.consumers,
                     memoryBytes + other.memoryBytes,
-                    storageBytes + other.storageBytes);
+                    storageBytes + other.storageBytes, Amounts.sum(memoryTaken, other.memoryTaken), Amounts.sum(storageTaken, other.storageTaken));
         }
     }
 
@@ -59,6 +62,10 @@ public class AccountUse {
         return of(streams(accountId), broker.connections(accountId));
     }
 
+    Use ofStreams(String accountId) {
+        return of(streams(accountId), Optional.empty());
+    }
+
     /** Asks the broker only for what a lower limit is compared with, so that raising limits works without it. */
     Use forChange(String accountId, AccountLimits old, AccountLimits next) {
         return of(
@@ -66,7 +73,7 @@ public class AccountUse {
                 isLower(old.connections(), next.connections()) ? broker.connections(accountId) : Optional.empty());
     }
 
-    private static boolean lowersJetStream(AccountLimits old, AccountLimits next) {
+    static boolean lowersJetStream(AccountLimits old, AccountLimits next) {
         if (next.jetstream() != null) {
             return lowers(old.jetstream(), next.jetstream());
         }
@@ -95,7 +102,9 @@ public class AccountUse {
             JsonNode state = info.path("state");
             boolean memory = "memory".equals(info.at("/config/storage").asText());
             long bytes = state.path("bytes").asLong();
-            Part part = new Part(1, state.path("consumer_count").asLong(), memory ? bytes : 0, memory ? 0 : bytes);
+            long taken = Math.max(bytes, info.at("/config/max_bytes").asLong());
+            long consumers = state.path("consumer_count").asLong();
+            Part part = memory ? new Part(1, consumers, bytes, 0, taken, 0) : new Part(1, consumers, 0, bytes, 0, taken);
             tiers.merge("R" + info.at("/config/num_replicas").asInt(1), part, Part::plus);
             messages += state.path("messages").asLong();
         }
@@ -132,6 +141,45 @@ public class AccountUse {
                     old.tiers() == null ? null : old.tiers().get(tier.getKey()),
                     limits,
                     tier.getValue());
+        }
+    }
+
+    /**
+     * Where the plan limits bytes, a lower limit must also cover every replica and what streams reserve. Other organisations may
+     * go below that, as they always could.
+     */
+    static void requireReserved(AccountLimits old, AccountLimits next, Use use, Room room) {
+        Amounts all = AccountShare.inUse(use);
+        for (Limit limit : List.of(Limit.MEMORY_BYTES, Limit.STORAGE_BYTES)) {
+            if (!room.limits(limit)) {
+                continue;
+            }
+            boolean memory = limit == Limit.MEMORY_BYTES;
+            ToLongFunction<AccountLimits.JetStream> bytes =
+                    memory ? AccountLimits.JetStream::memoryBytes : AccountLimits.JetStream::storageBytes;
+            if (next.jetstream() != null) {
+                checkReserved("jetstream.", limit, was(old.jetstream(), bytes), was(next.jetstream(), bytes), all.get(limit));
+                continue;
+            }
+            use.tiers().forEach((tier, part) -> checkReserved(
+                    "tiers." + tier + ".",
+                    limit,
+                    was(old.tiers() == null ? null : old.tiers().get(tier), bytes),
+                    was(next.tiers().get(tier), bytes),
+                    memory ? part.memoryTaken() : part.storageTaken()));
+        }
+    }
+
+    private static void checkReserved(String at, Limit limit, long old, long next, long taken) {
+        if (isLower(old, next) && next < taken) {
+            throw ProblemException.of(
+                            ErrorCode.LIMIT_BELOW_USAGE,
+                            "Limit " + at + limit.code() + " of " + limit.quantity(next) + " is below the "
+                                    + limit.quantity(taken) + " that the account's streams store or reserve by max_bytes."
+                                    + " Shrink or delete streams first; deleted ones count until they are purged.")
+                    .param("limit", at + limit.code())
+                    .param("requested", next)
+                    .param("in_use", taken);
         }
     }
 

@@ -6,6 +6,8 @@ import io.penstock.controlplane.audit.Audit;
 import io.penstock.controlplane.credential.GroupEntity;
 import io.penstock.controlplane.credential.GroupRepository;
 import io.penstock.controlplane.credential.ScopeTemplate;
+import io.penstock.controlplane.plan.Pool;
+import io.penstock.controlplane.plan.Room;
 import io.penstock.controlplane.tenancy.Locator;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.web.Ids;
@@ -14,7 +16,7 @@ import jakarta.inject.Inject;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 
 /** Makes accounts with their first signing-key group. Every method runs in its caller's transaction. */
 @ApplicationScoped
@@ -46,12 +48,20 @@ public class Accounts {
     @Inject
     Clock clock;
 
+    @Inject
+    Pool pool;
+
+    @Inject
+    AccountPool shares;
+
     public AccountEntity create(Scope scope, String projectId, String id, String name) {
-        return create(scope, projectId, id, name, row -> {});
+        return create(scope, projectId, id, name, (row, defaults) -> {});
     }
 
     /** `settings` fills in what the caller wants otherwise than by default. */
-    AccountEntity create(Scope scope, String projectId, String id, String name, Consumer<AccountEntity> settings) {
+    AccountEntity create(Scope scope, String projectId, String id, String name, BiConsumer<AccountEntity, DefaultLimits> settings) {
+        Room room = pool.room(scope);
+        DefaultLimits defaults = new DefaultLimits(room, id);
         Instant now = clock.instant();
         AccountEntity account = new AccountEntity();
         account.id = id;
@@ -59,13 +69,14 @@ public class Accounts {
         account.projectId = projectId;
         account.name = name;
         account.state = "active";
-        account.limits = write(AccountLimits.initial());
+        account.limits = write(defaults.account());
         account.desiredGeneration = 1;
         account.syncState = "syncing";
         account.syncSince = now;
         account.createdAt = now;
         account.updatedAt = now;
-        settings.accept(account);
+        settings.accept(account, defaults);
+        shares.admit(room, account);
         locator.add(id, scope.orgId(), projectId);
         accounts.persistAndFlush(account);
         audit.success(scope, "account.created", "/v1/accounts/" + id, Map.of("name", name));

@@ -154,12 +154,12 @@ public class Reconciler {
         return new AccountService.AccountSpec(
                 account.desiredGeneration,
                 account.name,
-                json.valueToTree(views.limits(account)),
+                json.valueToTree(PlanClaims.limits(account, views.limits(account))),
                 permissions == null ? null : scopes.permissions(permissions),
                 sharing.exports(account.id),
                 sharing.imports(account.id),
                 mappings,
-                replicas.tags(projects.findById(account.projectId)),
+                PlanClaims.tags(account, replicas.tags(projects.findById(account.projectId))),
                 "active".equals(account.state) ? "active" : "suspended");
     }
 

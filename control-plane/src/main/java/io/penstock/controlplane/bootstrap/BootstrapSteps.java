@@ -8,6 +8,7 @@ import io.penstock.controlplane.audit.Audit;
 import io.penstock.controlplane.credential.GroupRepository;
 import io.penstock.controlplane.org.OrganizationEntity;
 import io.penstock.controlplane.org.OrganizationRepository;
+import io.penstock.controlplane.plan.Entitlements;
 import io.penstock.controlplane.project.DefaultReplicas;
 import io.penstock.controlplane.project.ProjectEntity;
 import io.penstock.controlplane.project.ProjectRepository;
@@ -67,6 +68,9 @@ class BootstrapSteps {
     @Inject
     Clock clock;
 
+    @Inject
+    Entitlements entitlements;
+
     /** Returns whether the step is done; false asks to come back later. */
     boolean run(BootstrapStep step, BootstrapEntity plan, Principal who) {
         return switch (step) {
@@ -120,6 +124,7 @@ class BootstrapSteps {
         organization.createdAt = now;
         organization.updatedAt = now;
         organizations.persistAndFlush(organization);
+        entitlements.open(scope);
         database.createNativeQuery("insert into membership (org_id, user_id, created_at) values (?1, ?2, ?3)")
                 .setParameter(1, plan.orgId)
                 .setParameter(2, plan.userId)

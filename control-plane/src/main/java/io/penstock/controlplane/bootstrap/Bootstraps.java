@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.controlplane.org.OrganizationStarter;
 import io.penstock.controlplane.org.Organizations;
+import io.penstock.controlplane.plan.Owners;
 import io.penstock.controlplane.signup.SignupRepository;
 import io.penstock.controlplane.tenancy.Principal;
 import io.penstock.controlplane.tenancy.Tenancy;
@@ -24,6 +25,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.jboss.logging.Logger;
 
@@ -74,6 +76,9 @@ public class Bootstraps implements OrganizationStarter {
     @Inject
     Background background;
 
+    @Inject
+    Owners owners;
+
     @ConfigProperty(name = "penstock.organizations-per-person", defaultValue = "5")
     int maxOrganizations;
 
@@ -89,10 +94,17 @@ public class Bootstraps implements OrganizationStarter {
         plan.userId = who.userId();
         prepare(plan, name == null || name.isBlank() ? who.email().replaceAll("@.*", "") : name);
         try {
-            tenancy.asUser(who, () -> {
+            boolean admitted = tenancy.asUser(who, () -> {
+                if (owners.admit(who, plan.orgId).isPresent()) {
+                    return false;
+                }
                 sagas.persistAndFlush(plan);
-                return null;
+                return true;
             });
+            if (!admitted) {
+                // The person signs in without an organisation; asking for one gives the reason.
+                return;
+            }
         } catch (ProblemException twice) {
             if (twice.code() == ErrorCode.ALREADY_EXISTS) {
                 return;
@@ -113,6 +125,10 @@ public class Bootstraps implements OrganizationStarter {
                 requireRoom(row);
             }
             prepare(row, name);
+            Optional<ProblemException> refusal = owners.admit(who, row.orgId);
+            if (refusal.isPresent()) {
+                throw refusal.get();
+            }
             sagas.persistAndFlush(row);
             return row;
         });

@@ -65,22 +65,25 @@ public class DueTasks {
     @Scheduled(every = "${penstock.due-tasks.every:1s}", concurrentExecution = Scheduled.ConcurrentExecution.SKIP)
     @RunOnVirtualThread
     void round() {
-        for (Task task : tenancy.worker(this::take)) {
-            work(task);
+        Instant lease = clock.instant().plus(LEASE);
+        for (Task task : tenancy.worker(() -> take(lease))) {
+            work(task, lease);
         }
     }
 
-    private void work(Task task) {
+    private void work(Task task, Instant lease) {
         try {
             handlers.stream()
                     .filter(handler -> handler.kind().equals(task.kind()))
                     .findFirst()
                     .orElseThrow(() -> new IllegalStateException("nobody handles " + task.kind()))
                     .run(task);
-            tenancy.worker(() -> {
-                remove(task.kind(), task.ref());
-                return null;
-            });
+            // A task that was added again meanwhile has another due time, and stays.
+            tenancy.worker(() -> database.createNativeQuery("delete from due_task where kind = ?1 and ref = ?2 and due_at = ?3")
+                    .setParameter(1, task.kind())
+                    .setParameter(2, task.ref())
+                    .setParameter(3, lease)
+                    .executeUpdate());
         } catch (RuntimeException failed) {
             LOG.warnf("%s of %s failed and is tried again: %s", task.kind(), task.ref(), failed.toString());
             Duration wait = Duration.ofSeconds(2L << Math.min(10, task.attempts()));
@@ -94,12 +97,12 @@ public class DueTasks {
         }
     }
 
-    private List<Task> take() {
+    private List<Task> take(Instant lease) {
         List<?> rows = database.createNativeQuery("update due_task set due_at = ?2 where (kind, ref) in"
                         + " (select kind, ref from due_task where due_at <= ?1 order by due_at limit ?3 for update skip locked)"
                         + " returning kind, ref, org_id, account_id, attempts")
                 .setParameter(1, clock.instant())
-                .setParameter(2, clock.instant().plus(LEASE))
+                .setParameter(2, lease)
                 .setParameter(3, BATCH)
                 .getResultList();
         return rows.stream()

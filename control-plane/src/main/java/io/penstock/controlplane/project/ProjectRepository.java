@@ -1,5 +1,7 @@
 package io.penstock.controlplane.project;
 
+import io.penstock.controlplane.plan.Limit;
+import io.penstock.controlplane.plan.Pool;
 import io.penstock.controlplane.tenancy.Locator;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.TenantRepository;
@@ -20,7 +22,11 @@ public class ProjectRepository extends TenantRepository<ProjectEntity> {
     @Inject
     Locator locator;
 
+    @Inject
+    Pool pool;
+
     public ProjectEntity create(Scope scope, String id, String name, Instant now) {
+        pool.room(scope).requireOneMore(Limit.PROJECTS);
         ProjectEntity project = new ProjectEntity();
         project.id = id;
         project.orgId = scope.orgId();

@@ -7,6 +7,7 @@ import io.penstock.controlplane.audit.Audit;
 import io.penstock.controlplane.operation.Commands;
 import io.penstock.controlplane.operation.DryRuns;
 import io.penstock.controlplane.operation.Outcome;
+import io.penstock.controlplane.plan.Pool;
 import io.penstock.controlplane.tenancy.Locator;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.tenancy.Scope;
@@ -100,6 +101,9 @@ public class ProjectResource {
 
     @Inject
     Clock clock;
+
+    @Inject
+    Pool pool;
 
     /** A project as it is shown. */
     public record Project(
@@ -251,6 +255,7 @@ public class ProjectResource {
 
     /** Beside deleted accounts that can be restored the project stays too, unseen, and comes back with one of them. */
     private Outcome<Project> remove(Scope scope, String id, String ifMatch) {
+        pool.lock(scope.orgId());
         ProjectEntity row = projects.get(scope, id);
         Etags.check(ifMatch, Etags.ofVersion(row.version));
         if (row.deletionProtection) {

@@ -3,6 +3,7 @@ package io.penstock.controlplane.signup;
 import io.penstock.controlplane.identity.PasswordSignIn;
 import io.penstock.controlplane.web.Bodies;
 import io.penstock.controlplane.web.Public;
+import io.penstock.controlplane.web.RequestInfo;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.inject.Inject;
 import jakarta.validation.constraints.Email;
@@ -35,6 +36,9 @@ public class SignupResource {
 
     @Inject
     PasswordSignIn sessions;
+
+    @Inject
+    RequestInfo request;
 
     /** The form. The password comes with the confirmation, from whoever has the mail. */
     public record SignupRequest(
@@ -105,7 +109,7 @@ public class SignupResource {
     @Public
     @Consumes("application/json")
     public Response create(byte[] body) {
-        return Response.accepted(signups.start(bodies.read(body, SignupRequest.class)))
+        return Response.accepted(signups.start(bodies.read(body, SignupRequest.class), request.ip()))
                 .build();
     }
 

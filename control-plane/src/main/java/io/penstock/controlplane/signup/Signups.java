@@ -68,14 +68,18 @@ public class Signups {
     @Inject
     Background background;
 
+    @Inject
+    SignupLimits limits;
+
     private record Proof(String code, String token) {}
 
-    Signup start(SignupRequest form) {
+    Signup start(SignupRequest form, String ip) {
         String email = normalised(form.email());
         // Asked before the answer, for every address alike, so that an identity provider that is down shows as 503.
         Optional<UserDirectory.DirectoryUser> known = directory.findByEmail(email);
         Instant now = clock.instant();
         SignupEntity row = tenancy.anonymous(() -> {
+            limits.count(email, ip);
             SignupEntity fresh = new SignupEntity();
             fresh.id = ids.next("sup");
             fresh.email = email;

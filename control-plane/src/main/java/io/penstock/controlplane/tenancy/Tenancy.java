@@ -79,6 +79,11 @@ public class Tenancy {
         });
     }
 
+    /** Within a transaction: opens the rows that belong to this hash, in the place of those of an earlier one. */
+    public void present(String hash) {
+        set("app.secret_hash", hash);
+    }
+
     /** One query: where the object is, and each role of `who` there. Without any role one row without a role comes. */
     private Scope find(Principal who, String id) {
         List<?> found = database.createNativeQuery(

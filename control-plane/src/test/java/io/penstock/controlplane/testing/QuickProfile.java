@@ -1,6 +1,7 @@
 package io.penstock.controlplane.testing;
 
 import io.quarkus.test.junit.QuarkusTestProfile;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -12,8 +13,8 @@ public class QuickProfile implements QuarkusTestProfile {
 
     @Override
     public Map<String, String> getConfigOverrides() {
-        return Map.of(
-                "quarkus.http.test-port",
+        Map<String, String> config = new HashMap<>(Map.of(
+ "quarkus.http.test-port",
                 "0",
                 "quarkus.oidc.tenant-enabled",
                 "false",
@@ -32,7 +33,10 @@ public class QuickProfile implements QuarkusTestProfile {
                 "penstock.streams.signup-min-replicas",
                 "1",
                 "penstock.person-purge.every",
-                "1s");
+                "1s"));
+        // Tests run the rounds of the two feeds themselves.
+        config.put("penstock.billing.feed-every", "off");
+        return config;
     }
 
     @Override

@@ -1,0 +1,155 @@
+package io.penstock.controlplane.account;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.penstock.controlplane.operation.DueTasks;
+import io.penstock.controlplane.plan.Amounts;
+import io.penstock.controlplane.plan.Entitlement;
+import io.penstock.controlplane.plan.Limit;
+import io.penstock.controlplane.plan.Pool;
+import io.penstock.controlplane.plan.PooledAccounts;
+import io.penstock.controlplane.plan.Room;
+import io.penstock.controlplane.tenancy.Scope;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.time.Clock;
+import java.util.List;
+import java.util.Objects;
+
+/** Keeps accounts within their organisation's pool and standing. Every method runs in its caller's transaction. */
+@ApplicationScoped
+class AccountPool implements PooledAccounts {
+    private final Pool pool;
+    private final AccountRepository accounts;
+    private final AccountViews views;
+    private final SyncQueue queue;
+    private final DueTasks due;
+    private final ObjectMapper json;
+    private final Clock clock;
+
+    AccountPool(
+            Pool pool,
+            AccountRepository accounts,
+            AccountViews views,
+            SyncQueue queue,
+            DueTasks due,
+            ObjectMapper json,
+            Clock clock) {
+        this.pool = pool;
+        this.accounts = accounts;
+        this.views = views;
+        this.queue = queue;
+        this.due = due;
+        this.json = json;
+        this.clock = clock;
+    }
+
+    /** Checks an account before its row is written, and gives it the restriction of its project. */
+    void admit(Room room, AccountEntity row) {
+        room.requireShare(row.id, Amounts.NONE, share(row));
+        room.requireFewDeleted();
+        row.restriction = room.entitlement().restrictionOf(row.projectId);
+        row.restrictionGeneration = row.restriction == null ? 0 : row.desiredGeneration;
+        row.pooled = room.entitlement().boundsJetStream();
+    }
+
+    /** Checks new limits. What they give up stays held until {@link Holds} has seen that the broker has them. */
+    void change(Scope scope, Room room, AccountEntity row, AccountLimits next) {
+        AccountLimits old = views.limits(row);
+        Amounts before = share(row);
+        Amounts wanted = AccountShare.of(next);
+        // What is held may lie in a tier that is not raised, so it cannot pay for a raise of another one.
+        Amounts kept = row.held == null ? before : before.plus(AccountShare.tierRaises(old, next));
+        Amounts after = wanted.max(kept.pooled());
+        room.requireShare(row.id, before, after);
+        if (row.held != null || (pool.exists() && (after.exceeds(wanted) || AccountUse.lowersJetStream(old, next)))) {
+            hold(scope, row, after);
+        }
+    }
+
+    /** Call before the row is marked as deleted. */
+    void delete(Scope scope, AccountEntity row) {
+        if (pool.exists()) {
+            hold(scope, row, share(row));
+        }
+    }
+
+    /** Call while the row is still marked as deleted. */
+    void restore(Scope scope, Room room, AccountEntity row) {
+        Amounts held = share(row);
+        room.requireShare(row.id, held, AccountShare.of(views.limits(row)).max(held));
+        if (row.held != null) {
+            hold(scope, row, held);
+        }
+    }
+
+    private void hold(Scope scope, AccountEntity row, Amounts amounts) {
+        row.held = write(amounts, false);
+        due.add(scope, Holds.KIND, row.id, row.id, clock.instant());
+    }
+
+    /** A hold has no account slot and no ceilings: a deleted account gives those up at once. */
+    String write(Amounts amounts, boolean measured) {
+        Amounts held = Amounts.of(limit -> limit.pooled() && limit != Limit.ACCOUNTS ? amounts.get(limit) : 0);
+        return json.valueToTree(new Hold(held.toWire(), measured)).toString();
+    }
+
+    Hold read(String held) {
+        try {
+            return json.readValue(held, Hold.class);
+        } catch (JsonProcessingException damaged) {
+            throw new IllegalStateException("a stored hold cannot be read", damaged);
+        }
+    }
+
+    private Amounts share(AccountEntity row) {
+        return own(row).max(row.held == null ? Amounts.NONE : Amounts.fromWire(read(row.held).amounts()));
+    }
+
+    /** What the account's limits give it. */
+    Amounts own(AccountEntity row) {
+        return row.deletedAt == null ? AccountShare.of(views.limits(row)) : Amounts.NONE;
+    }
+
+    @Override
+    public List<Entry> of(Scope scope) {
+        return accounts.list("orgId = ?1 order by id", scope.orgId()).stream()
+                .map(row -> {
+                    Amounts share = share(row);
+                    return new Entry(
+                            row.id,
+                            row.name,
+                            row.projectId,
+                            row.publicKey,
+                            row.deletedAt != null,
+                            share,
+                            share.above(own(row)));
+                })
+                .toList();
+    }
+
+    /** Both tags are stored with the account, because account-service takes only one content for each generation. */
+    @Override
+    public void restrict(Scope scope, Entitlement entitlement) {
+        for (AccountEntity row : accounts.list("orgId = ?1 and state <> 'deleting' order by id", scope.orgId())) {
+            String restriction = entitlement.restrictionOf(row.projectId);
+            boolean same = Objects.equals(restriction, row.restriction);
+            if (!same || row.pooled != entitlement.boundsJetStream()) {
+                long generation = queue.touch(scope.orgId(), row.id);
+                accounts.update(
+                        "restriction = ?1, restrictionGeneration = ?2, pooled = ?3 where id = ?4",
+                        restriction,
+                        same ? row.restrictionGeneration : generation,
+                        entitlement.boundsJetStream(),
+                        row.id);
+            }
+        }
+    }
+
+    @Override
+    public boolean enforcing(Scope scope) {
+        return accounts.count(
+                        "orgId = ?1 and state <> 'deleting' and observedGeneration < restrictionGeneration",
+                        scope.orgId())
+                > 0;
+    }
+}

@@ -1,0 +1,11 @@
+package io.penstock.controlplane.account;
+
+import java.util.Map;
+
+/**
+ * What an account keeps of the pool although its limits were lowered or it was deleted.
+ *
+ * @param amounts by limit, the account's own limits included
+ * @param measured false until the broker has the change and was asked what the streams take
+ */
+record Hold(Map<String, Long> amounts, boolean measured) {}

@@ -1,0 +1,57 @@
+package io.penstock.controlplane.account;
+
+import io.penstock.controlplane.plan.Restriction;
+import java.util.ArrayList;
+import java.util.List;
+
+/** What an account's restriction and hold change in its claims. Pure. */
+final class PlanClaims {
+    private static final String TAG = "penstock-restriction:";
+    private static final String POOLED_TAG = "penstock.pooled_limits";
+
+    /** The smallest limits under which the broker still lists an account's streams. */
+    private static final AccountLimits.JetStream VISIBLE = new AccountLimits.JetStream(0, 1, 1, 1, 1, -1, -1, false);
+
+    private PlanClaims() {}
+
+    /** Whether the claims differ with and without a hold, so that ending it needs a new generation. */
+    static boolean dependOnHold(AccountEntity account, AccountLimits limits) {
+        return account.deletedAt != null || !AccountShare.hasJetStream(limits);
+    }
+
+    /** The streams of a deleted account must not grow past what was measured, which they could through imports. */
+    static List<String> tags(AccountEntity account, List<String> others) {
+        String restriction = account.restriction;
+        if (restriction == null && account.deletedAt != null && account.held != null) {
+            restriction = Restriction.BLOCK_GROWTH.because(null);
+        }
+        List<String> tags = new ArrayList<>(others);
+        if (account.pooled) {
+            tags.add(POOLED_TAG);
+        }
+        if (restriction != null) {
+            tags.add(TAG + restriction);
+        }
+        return List.copyOf(tags);
+    }
+
+    /**
+     * With no connections allowed, a node that does not know the tag refuses clients too. JetStream is turned off only after the
+     * hold has ended, since it would hide the streams that must be measured.
+     */
+    static AccountLimits limits(AccountEntity account, AccountLimits limits) {
+        boolean closed = Restriction.STOP_ALL.isNamedBy(account.restriction);
+        boolean keptOn = account.held != null && !AccountShare.hasJetStream(limits);
+        return new AccountLimits(
+                closed ? 0 : limits.connections(),
+                closed ? 0 : limits.leafNodes(),
+                limits.subscriptions(),
+                limits.payloadBytes(),
+                limits.imports(),
+                limits.exports(),
+                limits.wildcardExports(),
+                limits.bearerTokensAllowed(),
+                keptOn ? VISIBLE : limits.jetstream(),
+                keptOn ? null : limits.tiers());
+    }
+}

@@ -1,0 +1,121 @@
+package io.penstock.controlplane.plan;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * What billing allows an organisation, in the form of billing's API. {@code generation} is 0 until billing has named the
+ * organisation. A document that lacks a limit is refused, since no value could safely stand in for it.
+ */
+public record Entitlement(
+        String orgId,
+        long generation,
+        PlanRef plan,
+        Map<String, Long> limits,
+        Map<String, Long> planLimits,
+        Map<String, Instant> overrideExpiresAt,
+        Standing standing,
+        List<ProjectRestriction> projectRestrictions) {
+    /** A version of a plan. */
+    public record PlanRef(String key, int version, String name) {
+        public PlanRef {
+            Objects.requireNonNull(key, "plan.key");
+            Objects.requireNonNull(name, "plan.name");
+        }
+    }
+
+    /** The restriction of one project's accounts, by a budget. */
+    public record ProjectRestriction(String projectId, Restriction restriction, String reason) {
+        public ProjectRestriction {
+            Objects.requireNonNull(projectId, "project_id");
+            Objects.requireNonNull(restriction, "restriction");
+        }
+    }
+
+    /** The plan that an organisation begins with. */
+    record InitialPlan(PlanRef plan, Map<String, Long> limits) {
+        static final InitialPlan UNLIMITED = new InitialPlan(
+                new PlanRef("unlimited", 1, "Unlimited"),
+                Amounts.of(limit -> Amounts.UNLIMITED).toWire());
+
+        /** The Free plan of the shipped catalogue. */
+        static final InitialPlan FREE = new InitialPlan(
+                new PlanRef("free", 1, "Free"),
+                Amounts.of(limit -> switch (limit) {
+                            case ACCOUNTS, PROJECTS -> 3;
+                            case MEMBERS -> 5;
+                            case CONNECTIONS, STREAMS -> 150;
+                            case STORAGE_BYTES -> 15L << 30;
+                            case MEMORY_BYTES -> 384L << 20;
+                            case CONSUMERS -> 1_500;
+                            case SUBSCRIPTIONS -> 10_000;
+                            case PAYLOAD_BYTES -> 1L << 20;
+                            case IMPORTS, EXPORTS -> 20;
+                            case LEAF_NODES -> 4;
+                            case MAX_ACK_PENDING -> 20_000;
+                        })
+                        .toWire());
+
+        InitialPlan {
+            Objects.requireNonNull(plan, "plan");
+            limits = complete(limits);
+        }
+
+        Entitlement of(String orgId) {
+            return new Entitlement(orgId, 0, plan, limits, null, null, Standing.ACTIVE, null);
+        }
+    }
+
+    public Entitlement {
+        Objects.requireNonNull(orgId, "org_id");
+        Objects.requireNonNull(plan, "plan");
+        Objects.requireNonNull(standing, "standing");
+        limits = complete(limits);
+        planLimits = planLimits == null ? limits : complete(planLimits);
+        overrideExpiresAt = new TreeMap<>(overrideExpiresAt == null ? Map.of() : overrideExpiresAt);
+        projectRestrictions = projectRestrictions == null ? List.of() : List.copyOf(projectRestrictions);
+    }
+
+    private static Map<String, Long> complete(Map<String, Long> limits) {
+        Map<String, Long> known = new TreeMap<>();
+        for (Limit limit : Limit.values()) {
+            Long value = Objects.requireNonNull(limits, "limits").get(limit.code());
+            if (value == null || value < -1) {
+                throw new IllegalArgumentException("limit " + limit.code() + " is " + value);
+            }
+            known.put(limit.code(), value);
+        }
+        return known;
+    }
+
+    boolean limitsNothing() {
+        return limits.values().stream().allMatch(limit -> limit == -1);
+    }
+
+    /** Whether the pool bounds something that the broker counts more loosely unless the claims ask otherwise. */
+    public boolean boundsJetStream() {
+        return Stream.of(Limit.STORAGE_BYTES, Limit.MEMORY_BYTES, Limit.CONSUMERS)
+                .anyMatch(limit -> limits.get(limit.code()) != -1);
+    }
+
+    Amounts allowed() {
+        return Amounts.fromWire(limits);
+    }
+
+    /** The strongest restriction of the project's accounts, in the form of {@link Restriction#because}. */
+    public String restrictionOf(String projectId) {
+        Restriction strongest = standing.restriction();
+        String reason = standing.reason();
+        for (ProjectRestriction one : projectRestrictions) {
+            if (one.projectId().equals(projectId) && one.restriction().compareTo(strongest) > 0) {
+                strongest = one.restriction();
+                reason = one.reason();
+            }
+        }
+        return strongest.because(reason);
+    }
+}

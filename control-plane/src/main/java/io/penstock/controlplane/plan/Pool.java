@@ -1,0 +1,74 @@
+package io.penstock.controlplane.plan;
+
+import io.penstock.controlplane.billing.Billing;
+import io.penstock.controlplane.tenancy.Scope;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.persistence.EntityManager;
+import java.time.Clock;
+
+/** An organisation's pool. Whatever adds to it or raises a share asks here, in the transaction of the change. */
+@ApplicationScoped
+public class Pool {
+    private final Entitlements entitlements;
+    private final PooledAccounts accounts;
+    private final Billing billing;
+    private final EntityManager database;
+    private final Clock clock;
+
+    Pool(Entitlements entitlements, PooledAccounts accounts, Billing billing, EntityManager database, Clock clock) {
+        this.entitlements = entitlements;
+        this.accounts = accounts;
+        this.billing = billing;
+        this.database = database;
+        this.clock = clock;
+    }
+
+    /** False in an installation without billing, where nothing is limited. */
+    public boolean exists() {
+        return billing.configured();
+    }
+
+    /** Waits for other changes of the pool and of the entitlement. Take it before reading or locking the rows to change. */
+    public void lock(String orgId) {
+        entitlements.lock(orgId);
+    }
+
+    /** Takes the lock, so the answer stays true until the transaction ends. */
+    public Room room(Scope scope) {
+        lock(scope.orgId());
+        Entitlement entitlement = entitlement(scope.orgId());
+        return new Room(entitlement, entitlement.limitsNothing() ? PoolUse.NONE : use(scope));
+    }
+
+    public Standing standing(String orgId) {
+        return entitlements.of(orgId).standing();
+    }
+
+    /** Without billing the limits are gone, but a restriction stays: only billing lifts one. */
+    Entitlement entitlement(String orgId) {
+        Entitlement copy = entitlements.of(orgId);
+        Entitlement.InitialPlan unlimited = Entitlement.InitialPlan.UNLIMITED;
+        return exists()
+                ? copy
+                : new Entitlement(
+                        orgId,
+                        copy.generation(),
+                        unlimited.plan(),
+                        unlimited.limits(),
+                        null,
+                        null,
+                        copy.standing(),
+                        copy.projectRestrictions());
+    }
+
+    PoolUse use(Scope scope) {
+        Object[] counts = (Object[]) database.createNativeQuery(
+                        "select (select count(*) from project where org_id = ?1 and deleted_at is null),"
+                                + " (select count(*) from membership where org_id = ?1) + (select count(*) from invitation"
+                                + " where org_id = ?1 and state = 'pending' and expires_at > ?2)")
+                .setParameter(1, scope.orgId())
+                .setParameter(2, clock.instant())
+                .getSingleResult();
+        return new PoolUse(accounts.of(scope), ((Number) counts[0]).longValue(), ((Number) counts[1]).longValue());
+    }
+}

@@ -1,0 +1,172 @@
+package io.penstock.controlplane.plan;
+
+import io.penstock.controlplane.web.ErrorCode;
+import io.penstock.controlplane.web.ProblemException;
+
+/** What an organisation's plan leaves room for at one moment. Pure. */
+public final class Room {
+    /** Deleted accounts take no slot of the plan, so their number has a bound of its own. */
+    static final int DELETED_PER_ACCOUNT = 10;
+
+    private static final String UPGRADE = "move to a larger plan.";
+
+    private final Entitlement entitlement;
+    private final Amounts allowed;
+    private final PoolUse use;
+
+    Room(Entitlement entitlement, PoolUse use) {
+        this.entitlement = entitlement;
+        this.allowed = entitlement.allowed();
+        this.use = use;
+    }
+
+    public Entitlement entitlement() {
+        return entitlement;
+    }
+
+    public boolean limitsNothing() {
+        return entitlement.limitsNothing();
+    }
+
+    public boolean limits(Limit limit) {
+        return allowed.get(limit) != Amounts.UNLIMITED;
+    }
+
+    /**
+     * The default for one limit of an account: {@code usual} if that fits, else the account's part of what the others have left.
+     *
+     * @param weight how many times the value counts against the pool
+     */
+    public long fit(String accountId, Limit limit, long usual, int weight) {
+        if (!limit.pooled()) {
+            return Math.min(usual, allowed.get(limit));
+        }
+        Amounts others = others(accountId);
+        long left = Amounts.left(allowed.get(limit), others.get(limit));
+        if (Amounts.product(usual, weight) <= left) {
+            return usual;
+        }
+        long slots = limits(Limit.ACCOUNTS) ? allowed.get(Limit.ACCOUNTS) - others.get(Limit.ACCOUNTS) : 2;
+        return left / Math.max(1, slots) / weight;
+    }
+
+    /** Refuses one more project or member. */
+    public void requireOneMore(Limit limit) {
+        requireGrowthAllowed();
+        long used = use.total().get(limit);
+        if (used >= allowed.get(limit)) {
+            throw countExceeded(limit, used);
+        }
+    }
+
+    /** Refuses a share that is raised beyond the plan. What is not raised passes, even where it is over. */
+    public void requireShare(String accountId, Amounts before, Amounts after) {
+        if (!after.exceeds(before)) {
+            return;
+        }
+        requireGrowthAllowed();
+        Amounts others = others(accountId);
+        for (Limit limit : Limit.values()) {
+            long asked = after.get(limit);
+            long total = limit.pooled() ? Amounts.sum(others.get(limit), asked) : asked;
+            if (asked <= before.get(limit) || total <= allowed.get(limit)) {
+                continue;
+            }
+            if (limit == Limit.ACCOUNTS) {
+                throw countExceeded(limit, others.get(limit));
+            }
+            throw limit.pooled()
+                    ? poolExceeded(limit, accountId, asked)
+                    : exceeded(
+                            limit,
+                            before.get(limit),
+                            asked,
+                            " for each account, and this one would have " + limit.quantity(asked) + ". Ask for less, or "
+                                    + UPGRADE);
+        }
+    }
+
+    /** Refuses a new account while too many deleted ones wait to be purged. */
+    public void requireFewDeleted() {
+        long deleted =
+                use.accounts().stream().filter(PooledAccounts.Entry::deleted).count();
+        long most = Amounts.product(Math.max(1, allowed.get(Limit.ACCOUNTS)), DELETED_PER_ACCOUNT);
+        if (deleted >= most) {
+            throw exceeded(
+                    Limit.ACCOUNTS,
+                    use.total().get(Limit.ACCOUNTS),
+                    1,
+                    " and " + most + " deleted ones that can still be restored, and the organisation has " + deleted
+                            + " of those. Restore one and use it, wait until one is purged, or " + UPGRADE);
+        }
+    }
+
+    private void requireGrowthAllowed() {
+        if (entitlement.standing().refusesGrowth()) {
+            throw entitlement.standing().refusal();
+        }
+    }
+
+    private Amounts others(String accountId) {
+        return use.sum(PooledAccounts.Entry::share, account -> !account.id().equals(accountId));
+    }
+
+    private ProblemException countExceeded(Limit limit, long used) {
+        String rest = limit == Limit.MEMBERS
+                ? ", open invitations included. Remove a member, revoke an invitation, or "
+                : ". Delete one, or ";
+        return exceeded(limit, used, 1, ", and the organisation has " + limit.quantity(used) + rest + UPGRADE);
+    }
+
+    private ProblemException poolExceeded(Limit limit, String accountId, long asked) {
+        long others = others(accountId).get(limit);
+        StringBuilder text = new StringBuilder(" for all accounts together");
+        if (limit == Limit.STORAGE_BYTES || limit == Limit.MEMORY_BYTES) {
+            text.append(", counting every replica");
+        }
+        text.append(". This account would take ").append(limit.quantity(asked));
+        if (others > 0) {
+            text.append(", but the others take ")
+                    .append(limit.quantity(others))
+                    .append(", which leaves ")
+                    .append(limit.quantity(Amounts.left(allowed.get(limit), others)))
+                    .append(". Ask for less, lower another account's limit, or ");
+        } else {
+            text.append(". Ask for less, or ");
+        }
+        text.append(UPGRADE);
+        long deleted = held(limit, accountId, true);
+        if (deleted > 0) {
+            text.append(" Deleted accounts still hold ")
+                    .append(limit.describe(deleted))
+                    .append(" until they are purged. To free that now, restore them and delete their streams")
+                    .append(" and buckets with permanent=true.");
+        }
+        long lowered = held(limit, accountId, false);
+        if (lowered > 0) {
+            text.append(" Accounts whose limits were lowered still hold ")
+                    .append(limit.describe(lowered))
+                    .append(" until the broker has the new limits and their streams fit into them.");
+        }
+        return exceeded(limit, use.total().get(limit), asked, text.toString());
+    }
+
+    private long held(Limit limit, String except, boolean deleted) {
+        return use.sum(
+                        PooledAccounts.Entry::held,
+                        account -> account.deleted() == deleted && !account.id().equals(except))
+                .get(limit);
+    }
+
+    private ProblemException exceeded(Limit limit, long used, long requested, String rest) {
+        return ProblemException.of(
+                        ErrorCode.PLAN_LIMIT_EXCEEDED,
+                        "The " + entitlement.plan().name() + " plan allows " + limit.describe(allowed.get(limit))
+                                + rest)
+                .param("limit", limit.code())
+                .param("allowed", Amounts.toWire(allowed.get(limit)))
+                .param("used", Amounts.toWire(used))
+                .param("requested", Amounts.toWire(requested))
+                .param("plan", entitlement.plan().key());
+    }
+}
