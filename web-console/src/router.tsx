@@ -1,6 +1,6 @@
-import { createRootRoute, createRoute, createRouter, lazyRouteComponent, Outlet, type RouterHistory } from '@tanstack/react-router';
-import { DoneNotes } from './ui/done-notes';
-import { NotFound, RouteError } from './pages/NotFound';
+import { createRoute, createRouter, lazyRouteComponent, type RouterHistory } from '@tanstack/react-router';
+import { orgRoutes, staffRoutes } from './billing-routes';
+import { root } from './root-route';
 import { nameToSegment, segmentToName } from './lib/route-names';
 
 export interface Crumb {
@@ -14,17 +14,6 @@ declare module '@tanstack/react-router' {
     crumb?: Crumb | ((params: Record<string, string>) => Crumb);
   }
 }
-
-const root = createRootRoute({
-  component: () => (
-    <>
-      <Outlet />
-      <DoneNotes />
-    </>
-  ),
-  notFoundComponent: NotFound,
-  errorComponent: RouteError,
-});
 
 const home = createRoute({
   getParentRoute: () => root,
@@ -259,6 +248,7 @@ const settings = createRoute({
   getParentRoute: () => account,
   path: '/settings',
   staticData: { crumb: { text: 'Settings' } },
+  validateSearch: (search: Record<string, unknown>): { edit?: 'limits' } => (search.edit === 'limits' ? { edit: 'limits' } : {}),
   component: lazyRouteComponent(() => import('./pages/settings/SettingsPage'), 'SettingsPage'),
 });
 
@@ -337,6 +327,8 @@ const routeTree = root.addChildren([
   forgotPassword,
   resetPassword,
   signedOut,
+  orgRoutes,
+  staffRoutes,
   account.addChildren([
     overview,
     getStarted,

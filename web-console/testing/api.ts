@@ -1,11 +1,14 @@
 import { type Call, type Answer, page, Refusal } from './call';
 import { emptyState, IDS, iso, newId, type TestingState } from './seed';
 import { AccountRoutes } from './account-routes';
+import { BillingRoutes } from './billing-routes';
 import { clusterOf } from './cluster-routes';
 import { BucketRoutes } from './bucket-routes';
 import { OrgRoutes } from './org-routes';
 import { SharingRoutes } from './sharing-routes';
+import { StaffRoutes } from './staff-routes';
 import { StreamRoutes } from './stream-routes';
+import type { Account } from '../src/api/types';
 
 /** Makes the answer of a matching call a failure: "GET /v1/accounts/…/streams" → 504. */
 export interface Fault {
@@ -34,6 +37,7 @@ export class TestingApi {
   private readonly sharing: SharingRoutes;
   private readonly buckets: BucketRoutes;
   private readonly settings: AccountRoutes;
+  private readonly billing: BillingRoutes;
 
   constructor(public state: TestingState = emptyState()) {
     const log = (action: string, resource: string) => this.log(action, resource);
@@ -41,6 +45,7 @@ export class TestingApi {
     this.sharing = new SharingRoutes(state, log);
     this.buckets = new BucketRoutes(state, log);
     this.settings = new AccountRoutes(state, log);
+    this.billing = new BillingRoutes(state.billing, () => this.settings.body(IDS.account, state.accountName) as Account);
   }
 
   async handle(request: Request): Promise<Response> {
@@ -62,6 +67,7 @@ export class TestingApi {
         headers: request.headers,
       };
       const [status, answer] = this.route(call);
+      if (answer instanceof Blob) return new Response(await answer.text(), { status });
       return status === 204
         ? new Response(null, { status, headers: { 'x-request-id': requestId } })
         : new Response(JSON.stringify(answer), { status, headers });
@@ -100,7 +106,11 @@ export class TestingApi {
         if (call.parts[2] === 'tokens') return this.people.myTokens(call);
         return [200, this.me()];
       case 'orgs':
-        return this.orgs(call);
+        return this.billing.org(call) ?? this.orgs(call);
+      case 'plans':
+        return this.billing.plans();
+      case 'staff':
+        return new StaffRoutes(this.state.billing, this.billing).answer(call);
       case 'projects':
         if (call.method === 'PATCH') {
           this.state.minReplicas = Number(call.body.min_replicas);
@@ -174,7 +184,8 @@ export class TestingApi {
     const done = state.bootstrap === 'ready';
     return {
       user: { id: 'usrp_01J9ZQ4T7YJ3M5X8R2B6C0D1EF', ...state.person },
-      organizations: done ? [{ id: IDS.org, name: state.orgName, role: 'owner' }] : [],
+      staff: state.billing.staff,
+      organizations: done && !state.billing.outsider ? [{ id: IDS.org, name: state.orgName, role: 'owner' }] : [],
       csrf_token: CSRF,
       onboarding: {
         bootstrap: {

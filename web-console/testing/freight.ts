@@ -1,3 +1,4 @@
+import { freightBilling } from './billing-state';
 import { emptyState, IDS, iso, makeConsumer, makeStream, newId, put, type TestingState, type TestingStream } from './seed';
 import { freightAccess } from './access-state';
 import type { Consumer, Stream } from '../src/api/types';
@@ -113,6 +114,7 @@ export function freightState(now: () => number = () => Date.now()): TestingState
   state.connections = 318;
   state.dismissed = true;
   state.access = freightAccess(t, state.person);
+  state.billing = freightBilling();
   state.otherAccounts = [
     { name: 'freight-staging', project: 'staging' },
     { name: 'analytics', project: 'production' },

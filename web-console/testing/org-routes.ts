@@ -4,7 +4,7 @@ import { type Answer, type Call, page, Refusal } from './call';
 import { IDS, iso, newId } from './ids';
 import type { TestingState } from './seed';
 
-const ALL_PERMISSIONS = ['organization', 'members', 'service_accounts', 'projects', 'accounts', 'sharing', 'signing_keys', 'credentials', 'streams', 'consumers', 'kv', 'objects', 'messages'].flatMap((kind) => [`${kind}:read`, `${kind}:write`]).concat('audit:read');
+const ALL_PERMISSIONS = ['organization', 'members', 'service_accounts', 'projects', 'accounts', 'sharing', 'signing_keys', 'credentials', 'streams', 'consumers', 'kv', 'objects', 'messages', 'billing'].flatMap((kind) => [`${kind}:read`, `${kind}:write`]).concat('audit:read');
 
 /** People, roles, service accounts and tokens of the organisation. */
 export class OrgRoutes {

@@ -1,4 +1,5 @@
 import { type AccessState, emptyAccess } from './access-state';
+import { type BillingState, emptyBilling } from './billing-state';
 import { IDS, iso } from './ids';
 import type { AuditEvent, Consumer, Issuance, Message, SigningKeyGroup, Stream, User } from '../src/api/types';
 
@@ -27,6 +28,7 @@ export interface TestingState {
   dismissed: boolean;
   otherAccounts: { name: string; project: string }[];
   access: AccessState;
+  billing: BillingState;
 }
 
 export interface TestingStream {
@@ -53,6 +55,7 @@ export function emptyState(now: () => number = () => Date.now()): TestingState {
     session: true,
     person,
     access: emptyAccess(now(), person),
+    billing: emptyBilling(),
     orgName: 'Meridian Freight',
     accountName: 'default',
     storageLimit: 10_000_000_000,

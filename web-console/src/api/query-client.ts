@@ -1,4 +1,4 @@
-import { MutationCache, QueryCache, QueryClient } from '@tanstack/react-query';
+import { MutationCache, type Query, QueryCache, QueryClient } from '@tanstack/react-query';
 import { useSyncExternalStore } from 'react';
 import { ApiError } from './error';
 
@@ -27,6 +27,11 @@ function unanswered(error: unknown): boolean {
   return error instanceof ApiError && (error.isOffline || [502, 503, 504].includes(error.status));
 }
 
+/** The control plane itself answered that billing is down or not configured. */
+function billingAway({ meta, state: { error } }: Query): boolean {
+  return meta?.billing === true && error instanceof ApiError && error.code === 'unavailable';
+}
+
 export function useContact(): Contact {
   return useSyncExternalStore(
     (listener) => {
@@ -43,7 +48,7 @@ export function makeQueryClient(): QueryClient {
     onError: noteError,
     onSettled: () => {
       // Contact is lost while any value on the page could not be read again.
-      const lost = queryCache.findAll({ type: 'active' }).some((query) => unanswered(query.state.error));
+      const lost = queryCache.findAll({ type: 'active' }).some((query) => unanswered(query.state.error) && !billingAway(query));
       setContact({ state: lost ? 'lost' : 'live', ...(lost ? {} : { lastAnswer: Date.now() }) });
     },
   });

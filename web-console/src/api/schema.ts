@@ -1747,6 +1747,669 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/plans": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List the public plans
+         * @description The newest version of each.
+         */
+        get: operations["listPlans"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/limits": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read the limits and their use
+         * @description Answers while billing is away, and without billing.
+         */
+        get: operations["getLimits"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/subscription": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read the subscription */
+        get: operations["getSubscription"];
+        /**
+         * Change the plan
+         * @description An upgrade holds at once; by card only after the charge (402 `payment_failed`). A downgrade is scheduled for the end of the period, and naming the present plan withdraws it. To cancel, choose the default plan. A paid plan needs a complete billing profile (422).
+         */
+        put: operations["putSubscription"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/subscription/preview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Preview a change of plan */
+        get: operations["previewSubscription"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/usage": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read usage over time
+         * @description An answer has at most 20,000 points; more is refused with 422.
+         */
+        get: operations["getUsage"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/usage/summary": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read the month to date and its forecast */
+        get: operations["getUsageSummary"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/usage/estimate": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Estimate the cost of storage
+         * @description What a month of this many stored bytes costs on the present plan.
+         */
+        get: operations["estimateUsage"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/invoices": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List invoices, newest first */
+        get: operations["listInvoices"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/invoices/{invoice}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read an invoice */
+        get: operations["getInvoice"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/invoices/{invoice}/pdf": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Download an invoice as PDF */
+        get: operations["getInvoicePdf"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/invoices/{invoice}/csv": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Download an invoice as CSV */
+        get: operations["getInvoiceCsv"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/invoices/{invoice}/lines/{line}/hours": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the hours behind a line */
+        get: operations["listBilledHours"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/invoices/{invoice}/actions/pay": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Pay an invoice with the card on file */
+        post: operations["payInvoice"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/credits": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List credits */
+        get: operations["listCredits"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/billing-profile": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read the billing profile */
+        get: operations["getBillingProfile"];
+        /** Replace the billing profile */
+        put: operations["putBillingProfile"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/payment-method": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read the payment method */
+        get: operations["getPaymentMethod"];
+        put?: never;
+        post?: never;
+        /** Remove the card and pay by bank transfer */
+        delete: operations["deletePaymentMethod"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/payment-method/actions/set-up-card": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Start entering a card */
+        post: operations["setUpCard"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/budgets": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List budgets */
+        get: operations["listBudgets"];
+        put?: never;
+        /**
+         * Create a budget
+         * @description An organisation has at most 20.
+         */
+        post: operations["createBudget"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/budgets/{budget}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read a budget */
+        get: operations["getBudget"];
+        /** Replace a budget */
+        put: operations["putBudget"];
+        post?: never;
+        /** Delete a budget */
+        delete: operations["deleteBudget"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/budgets/{budget}/actions/lift": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Lift a budget's action for 24 hours */
+        post: operations["liftBudget"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/payment-webhooks/stripe": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Receive an event from Stripe
+         * @description For Stripe only. The signature takes the place of a session and an Origin. The body has at most 256 KiB.
+         */
+        post: operations["receiveStripeEvent"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff/tenants": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List tenants */
+        get: operations["listTenants"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff/tenants/{org}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read a tenant */
+        get: operations["getTenant"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff/tenants/{org}/actions/suspend": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Suspend a tenant
+         * @description Its clients are closed and refused. No data is removed.
+         */
+        post: operations["suspendTenant"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff/tenants/{org}/actions/restore": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** End a suspension by staff */
+        post: operations["restoreTenant"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff/tenants/{org}/actions/verify-tax-id": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Mark a tenant's tax id as valid */
+        post: operations["verifyTaxId"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff/tenants/{org}/plan": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /** Assign any plan, at once */
+        put: operations["putTenantPlan"];
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff/tenants/{org}/overrides/{limit}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        /** Override a limit */
+        put: operations["putLimitOverride"];
+        post?: never;
+        /** Return to the plan's limit */
+        delete: operations["deleteLimitOverride"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff/tenants/{org}/credits": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Grant a credit
+         * @description Above the catalogue's threshold it waits for a second staff member.
+         */
+        post: operations["createCredit"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff/tenants/{org}/credits/{credit}/actions/approve": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Approve another staff member's credit */
+        post: operations["approveCredit"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff/tenants/{org}/invoices/{invoice}/actions/mark-paid": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Record a bank transfer */
+        post: operations["markInvoicePaid"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff/tenants/{org}/invoices/{invoice}/actions/void": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Void an invoice */
+        post: operations["voidInvoice"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff/tenants/{org}/invoices/{invoice}/actions/refund": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Refund a payment */
+        post: operations["refundInvoice"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff/plans": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List all plans, also those that are not public */
+        get: operations["listAllPlans"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff/reconciliation": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Check usage, invoices and ledger against each other */
+        get: operations["getReconciliation"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff/capacity": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read the capacity of the cluster */
+        get: operations["getCapacity"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/staff/audit": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Changes by staff, newest first */
+        get: operations["listStaffAuditEvents"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
 }
 export type webhooks = Record<string, never>;
 export interface components {
@@ -1794,7 +2457,7 @@ export interface components {
          * @description Stable code; new ones may be added, none is renamed.
          * @enum {string}
          */
-        ErrorCode: "invalid_request" | "invalid_cursor" | "unknown_field" | "idempotency_key_required" | "unauthenticated" | "token_expired" | "token_revoked" | "csrf_failed" | "permission_denied" | "ip_not_allowed" | "account_suspended" | "not_found" | "method_not_allowed" | "not_acceptable" | "already_exists" | "has_dependents" | "last_owner" | "deletion_protected" | "limit_below_usage" | "state_conflict" | "operation_in_progress" | "idempotency_in_progress" | "version_mismatch" | "payload_too_large" | "uri_too_long" | "headers_too_large" | "unsupported_media_type" | "validation_failed" | "broker_rejected" | "idempotency_key_reused" | "immutable_field" | "subject_overlap" | "secret_already_delivered" | "dependency_failed" | "precondition_required" | "rate_limited" | "quota_exceeded" | "internal" | "broker_error" | "unavailable" | "broker_timeout" | "deleted_recoverable" | "cyclic_import";
+        ErrorCode: "invalid_request" | "invalid_cursor" | "unknown_field" | "idempotency_key_required" | "unauthenticated" | "token_expired" | "token_revoked" | "csrf_failed" | "permission_denied" | "ip_not_allowed" | "account_suspended" | "not_found" | "method_not_allowed" | "not_acceptable" | "already_exists" | "has_dependents" | "last_owner" | "deletion_protected" | "limit_below_usage" | "state_conflict" | "operation_in_progress" | "idempotency_in_progress" | "version_mismatch" | "payload_too_large" | "uri_too_long" | "headers_too_large" | "unsupported_media_type" | "validation_failed" | "broker_rejected" | "idempotency_key_reused" | "immutable_field" | "subject_overlap" | "secret_already_delivered" | "dependency_failed" | "precondition_required" | "rate_limited" | "quota_exceeded" | "internal" | "broker_error" | "unavailable" | "broker_timeout" | "deleted_recoverable" | "cyclic_import" | "payment_required" | "payment_failed" | "plan_limit_exceeded" | "plan_not_feasible";
         InvalidParameter: {
             field: string;
             rule: string;
@@ -1933,6 +2596,8 @@ export interface components {
             /** @description To be sent back as X-CSRF-Token on each call that changes something. */
             csrf_token: string;
             onboarding: components["schemas"]["MeOnboarding"];
+            /** @description Whether the session may use `/v1/staff`. */
+            staff: boolean;
         };
         LogoutResult: {
             /**
@@ -3364,7 +4029,7 @@ export interface components {
          * @description A right, as operations ask for it (`x-permission`) and roles hold it. `messages:*` is about payloads: messages, KV entries, objects.
          * @enum {string}
          */
-        Permission: "organization:read" | "organization:write" | "members:read" | "members:write" | "service_accounts:read" | "service_accounts:write" | "audit:read" | "projects:read" | "projects:write" | "accounts:read" | "accounts:write" | "sharing:read" | "sharing:write" | "signing_keys:read" | "signing_keys:write" | "credentials:read" | "credentials:write" | "streams:read" | "streams:write" | "consumers:read" | "consumers:write" | "kv:read" | "kv:write" | "objects:read" | "objects:write" | "messages:read" | "messages:write";
+        Permission: "organization:read" | "organization:write" | "members:read" | "members:write" | "service_accounts:read" | "service_accounts:write" | "audit:read" | "projects:read" | "projects:write" | "accounts:read" | "accounts:write" | "sharing:read" | "sharing:write" | "signing_keys:read" | "signing_keys:write" | "credentials:read" | "credentials:write" | "streams:read" | "streams:write" | "consumers:read" | "consumers:write" | "kv:read" | "kv:write" | "objects:read" | "objects:write" | "messages:read" | "messages:write" | "billing:read" | "billing:write";
         /**
          * @description `owner` everything; `admin` everything but the organisation itself, and no owners; `developer` streams, consumers, buckets, messages, credentials; `viewer` reads all but payloads and the audit log; `billing` sees what costs money. Given for an organisation it holds in all its projects.
          * @enum {string}
@@ -3548,7 +4213,7 @@ export interface components {
          * @description A permission; `*:read`: all that end in `:read` but `messages:read`; `*`: whatever the owner may. What counts is the owner's right at the time of the call, cut down to this.
          * @enum {string}
          */
-        TokenScope: "*" | "*:read" | "organization:read" | "organization:write" | "members:read" | "members:write" | "service_accounts:read" | "service_accounts:write" | "audit:read" | "projects:read" | "projects:write" | "accounts:read" | "accounts:write" | "sharing:read" | "sharing:write" | "signing_keys:read" | "signing_keys:write" | "credentials:read" | "credentials:write" | "streams:read" | "streams:write" | "consumers:read" | "consumers:write" | "kv:read" | "kv:write" | "objects:read" | "objects:write" | "messages:read" | "messages:write";
+        TokenScope: "*" | "*:read" | "organization:read" | "organization:write" | "members:read" | "members:write" | "service_accounts:read" | "service_accounts:write" | "audit:read" | "projects:read" | "projects:write" | "accounts:read" | "accounts:write" | "sharing:read" | "sharing:write" | "signing_keys:read" | "signing_keys:write" | "credentials:read" | "credentials:write" | "streams:read" | "streams:write" | "consumers:read" | "consumers:write" | "kv:read" | "kv:write" | "objects:read" | "objects:write" | "messages:read" | "messages:write" | "billing:read" | "billing:write";
         ApiToken: {
             /** @example tok_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
             id: string;
@@ -4729,6 +5394,883 @@ export interface components {
         UpdateImpact: {
             removes: components["schemas"]["Removal"];
         };
+        /**
+         * @description ISO 4217 code. Amounts are integers in its minor unit: 2900 USD is $29.00, 2900 JPY is ¥2,900.
+         * @example USD
+         */
+        Currency: string;
+        /**
+         * @description What is measured. Stored bytes count every replica.
+         * @enum {string}
+         */
+        Meter: "egress_bytes" | "ingress_bytes" | "messages_out" | "messages_in" | "storage_byte_seconds" | "connections_max";
+        /**
+         * @description The first eight are pooled per organisation, the others are ceilings for each account.
+         * @enum {string}
+         */
+        LimitName: "accounts" | "projects" | "members" | "connections" | "storage_bytes" | "memory_bytes" | "streams" | "consumers" | "subscriptions" | "payload_bytes" | "imports" | "exports" | "leaf_nodes" | "max_ack_pending";
+        /**
+         * @description No state deletes data by itself.
+         * @enum {string}
+         */
+        StandingState: "active" | "trialing" | "past_due" | "restricted" | "suspended" | "pending_deletion";
+        /**
+         * @description What happens at 100 %. `alert` only mails, `block_growth` refuses writes to streams, `stop_publish` also core publishes, `stop_all` closes and refuses connections.
+         * @enum {string}
+         */
+        BudgetAction: "alert" | "block_growth" | "stop_publish" | "stop_all";
+        /**
+         * @description Whether a tax id is given, and whether staff have verified it.
+         * @enum {string}
+         */
+        TaxStatus: "none" | "unverified" | "valid";
+        PlanTier: {
+            /** @description In the meter's `unit`, counted from the end of the allowance. Null for the last tier. */
+            up_to: string | null;
+            /** @description In the major unit of the currency, for one `unit` or one package. */
+            unit_price: string;
+        };
+        PlanMeter: {
+            meter: components["schemas"]["Meter"];
+            /**
+             * @description A GB is 10^9 bytes.
+             * @enum {string}
+             */
+            unit: "GB" | "GB-month" | "connections";
+            /** @description The allowance of a month, in `unit`. */
+            included: string;
+            /** @description Publishing stops when the allowance is used up. */
+            capped: boolean;
+            /**
+             * @description Null if use is not charged.
+             * @enum {string|null}
+             */
+            pricing: "per_unit" | "graduated" | "volume" | "package" | null;
+            /** @description In `unit`. */
+            package_size: string | null;
+            tiers: components["schemas"]["PlanTier"][];
+        };
+        Plan: {
+            /** @example developer */
+            key: string;
+            /** Format: int64 */
+            version: number;
+            name: string;
+            description: string;
+            currency: components["schemas"]["Currency"];
+            /**
+             * Format: int64
+             * @description For a month, before tax. In the minor unit of the currency.
+             */
+            price: number;
+            /** Format: int64 */
+            trial_days: number;
+            /** @description By `LimitName`; -1 is unlimited. */
+            limits: {
+                [key: string]: number;
+            };
+            meters: components["schemas"]["PlanMeter"][];
+        };
+        PlanList: {
+            data: components["schemas"]["Plan"][];
+        };
+        PlanRef: {
+            key: string;
+            /** Format: int64 */
+            version: number;
+            name: string;
+        };
+        /** @description Whether the organisation is restricted, and why. */
+        Standing: {
+            state: components["schemas"]["StandingState"];
+            /**
+             * @description What the broker enforces; see `BudgetAction`.
+             * @enum {string}
+             */
+            restriction: "none" | "block_growth" | "stop_publish" | "stop_all";
+            /** @enum {string|null} */
+            reason: "payment_overdue" | "budget_exceeded" | "allowance_used" | "abuse" | "legal" | "other" | null;
+            /** @description A sentence for the user. */
+            message: string | null;
+            /** Format: date-time */
+            since: string | null;
+            next_state: components["schemas"]["StandingState"] | null;
+            /**
+             * Format: date-time
+             * @description When `next_state` begins unless the invoice is paid.
+             */
+            next_state_at: string | null;
+        };
+        LimitPart: {
+            id: string;
+            name: string;
+            /**
+             * Format: int64
+             * @description The account's share; -1 is unlimited.
+             */
+            amount: number;
+        };
+        Limit: {
+            name: components["schemas"]["LimitName"];
+            /**
+             * @description `organization`: a pool that the accounts divide. `account`: a ceiling for each account.
+             * @enum {string}
+             */
+            scope: "organization" | "account";
+            /**
+             * Format: int64
+             * @description With overrides; -1 is unlimited.
+             */
+            allowed: number;
+            /**
+             * Format: int64
+             * @description What the plan alone allows.
+             */
+            plan_allowed: number;
+            /** Format: date-time */
+            override_expires_at: string | null;
+            /**
+             * Format: int64
+             * @description What is handed out, not what is in use at the moment; -1 if an account is unlimited.
+             */
+            used: number;
+            /**
+             * Format: int64
+             * @description -1 is unlimited.
+             */
+            remaining: number;
+            /** @description Only accounts that the caller may see. */
+            parts: components["schemas"]["LimitPart"][];
+        };
+        Limits: {
+            /** @description Null in an installation without billing. */
+            plan: components["schemas"]["PlanRef"] | null;
+            standing: components["schemas"]["Standing"];
+            /** @description Only projects that the caller may see. */
+            project_restrictions: components["schemas"]["ProjectRestriction"][];
+            /** @description True until the broker has received a changed restriction. */
+            enforcing: boolean;
+            limits: components["schemas"]["Limit"][];
+        };
+        /** @description A limit of the new plan that the organisation is over. */
+        Excess: {
+            limit: components["schemas"]["LimitName"];
+            /** Format: int64 */
+            allowed: number;
+            /**
+             * Format: int64
+             * @description -1 if an account is unlimited.
+             */
+            used: number;
+        };
+        ScheduledChange: {
+            /** @description Key of the plan. */
+            plan: string;
+            /** Format: int64 */
+            version: number;
+            name: string;
+            /** Format: date-time */
+            effective_at: string;
+            /** @description What has to be lowered before then. */
+            excess: components["schemas"]["Excess"][];
+        };
+        Subscription: {
+            plan: components["schemas"]["Plan"];
+            /** @enum {string} */
+            status: "active" | "trialing";
+            /** Format: date-time */
+            period_start: string;
+            /** Format: date-time */
+            period_end: string;
+            /** Format: date-time */
+            trial_ends_at: string | null;
+            scheduled: components["schemas"]["ScheduledChange"] | null;
+            standing: components["schemas"]["Standing"];
+            etag: components["schemas"]["ETag"];
+        };
+        SubscriptionPut: {
+            /**
+             * @description Key of a plan.
+             * @example developer
+             */
+            plan: string;
+        };
+        PreviewLine: {
+            description: string;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            amount: number;
+        };
+        SubscriptionPreview: {
+            /** @description Key of the plan. */
+            plan: string;
+            /** @enum {string} */
+            kind: "upgrade" | "downgrade" | "none";
+            /** Format: date-time */
+            effective_at: string;
+            currency: components["schemas"]["Currency"];
+            lines: components["schemas"]["PreviewLine"][];
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            subtotal: number;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            tax: number;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            total: number;
+            feasible: boolean;
+            excess: components["schemas"]["Excess"][];
+            /** @description What prevents the change, as sentences for the user. */
+            blockers: string[];
+        };
+        UsagePoint: {
+            /** Format: date-time */
+            start: string;
+            quantity: string;
+            /** @description Spread over a gap in the reports, or not yet complete. */
+            estimated: boolean;
+        };
+        UsageSeries: {
+            meter: components["schemas"]["Meter"];
+            project_id: string | null;
+            account_id: string | null;
+            /** @description Of the project or account. */
+            name: string | null;
+            /** @description The sum; for `connections_max` the maximum. */
+            total: string;
+            /** @description Points without use are left out. */
+            points: components["schemas"]["UsagePoint"][];
+        };
+        /** @description Quantities are in raw units: bytes, messages, byte-seconds, connections. */
+        Usage: {
+            /** Format: date-time */
+            from: string;
+            /** Format: date-time */
+            to: string;
+            /** @enum {string} */
+            granularity: "hour" | "day" | "month";
+            series: components["schemas"]["UsageSeries"][];
+        };
+        UsageSummaryLine: {
+            description: string;
+            meter: components["schemas"]["Meter"] | null;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            amount: number;
+        };
+        UsageSummaryMeter: {
+            meter: components["schemas"]["Meter"];
+            unit: string;
+            /** @description In `unit`. */
+            quantity: string;
+            /** @description In `unit`. */
+            included: string;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            amount: number;
+        };
+        UsageSummaryProject: {
+            project_id: string | null;
+            name: string;
+            /**
+             * Format: int64
+             * @description Its share of the usage charges. In the minor unit of the currency.
+             */
+            amount: number;
+        };
+        /** @description The present month, before tax. */
+        UsageSummary: {
+            /**
+             * Format: date-time
+             * @description The time of billing's clock.
+             */
+            now: string;
+            /** @example 2026-12 */
+            period: string;
+            /** Format: date-time */
+            period_start: string;
+            /** Format: date-time */
+            period_end: string;
+            currency: components["schemas"]["Currency"];
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            month_to_date: number;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            forecast: number;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            forecast_low: number;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            forecast_high: number;
+            /** Format: date-time */
+            next_invoice_at: string;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            balance_due: number;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            credit_balance: number;
+            /**
+             * Format: date-time
+             * @description When usage last arrived.
+             */
+            updated_at: string | null;
+            lines: components["schemas"]["UsageSummaryLine"][];
+            meters: components["schemas"]["UsageSummaryMeter"][];
+            projects: components["schemas"]["UsageSummaryProject"][];
+        };
+        UsageEstimate: {
+            currency: components["schemas"]["Currency"];
+            gb_months: string;
+            included_gb_months: string;
+            /**
+             * Format: int64
+             * @description After the plan's allowance. In the minor unit of the currency.
+             */
+            amount: number;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            amount_without_allowance: number;
+            /** @description False if the plan does not charge for storage. */
+            priced: boolean;
+        };
+        Party: {
+            name: string;
+            /** @description Lines of the address. */
+            address: string[];
+            country: string | null;
+            tax_id: string | null;
+        };
+        InvoiceLine: {
+            id: string;
+            /** @enum {string} */
+            kind: "flat" | "usage" | "proration" | "adjustment" | "credit" | "carried_balance";
+            description: string;
+            meter: components["schemas"]["Meter"] | null;
+            /** Format: date-time */
+            period_start: string | null;
+            /** Format: date-time */
+            period_end: string | null;
+            /** @description In `unit`. */
+            quantity: string | null;
+            unit: string | null;
+            /** @description In `unit`. */
+            included: string | null;
+            /** @description In the major unit of the currency. */
+            unit_price: string | null;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            amount: number;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            tax: number;
+        };
+        /** @description An invoice without its lines. */
+        InvoiceSummary: {
+            id: string;
+            number: string;
+            /** @enum {string} */
+            kind: "invoice" | "credit_note";
+            /** @enum {string} */
+            status: "open" | "paid" | "void" | "uncollectible";
+            currency: components["schemas"]["Currency"];
+            /** Format: date-time */
+            period_start: string;
+            /** Format: date-time */
+            period_end: string;
+            /** Format: date-time */
+            issued_at: string;
+            /** Format: date-time */
+            due_at: string | null;
+            /** Format: date-time */
+            paid_at: string | null;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            subtotal: number;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            tax: number;
+            /** @description In percent. */
+            tax_rate: string;
+            tax_note: string | null;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            credits_applied: number;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            total: number;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            amount_paid: number;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            amount_due: number;
+            /** @description The invoice that a credit note corrects. */
+            corrects: string | null;
+            seller: components["schemas"]["Party"];
+            customer: components["schemas"]["Party"];
+            po_number: string | null;
+            payment_instructions: string | null;
+        };
+        InvoiceSummaryPage: {
+            data: components["schemas"]["InvoiceSummary"][];
+            page: components["schemas"]["Page"];
+        };
+        /** @description Amounts and lines never change after it is issued. */
+        Invoice: {
+            id: string;
+            number: string;
+            /** @enum {string} */
+            kind: "invoice" | "credit_note";
+            /** @enum {string} */
+            status: "open" | "paid" | "void" | "uncollectible";
+            currency: components["schemas"]["Currency"];
+            /** Format: date-time */
+            period_start: string;
+            /** Format: date-time */
+            period_end: string;
+            /** Format: date-time */
+            issued_at: string;
+            /** Format: date-time */
+            due_at: string | null;
+            /** Format: date-time */
+            paid_at: string | null;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            subtotal: number;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            tax: number;
+            /** @description In percent. */
+            tax_rate: string;
+            tax_note: string | null;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            credits_applied: number;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            total: number;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            amount_paid: number;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            amount_due: number;
+            /** @description The invoice that a credit note corrects. */
+            corrects: string | null;
+            seller: components["schemas"]["Party"];
+            customer: components["schemas"]["Party"];
+            po_number: string | null;
+            payment_instructions: string | null;
+            lines: components["schemas"]["InvoiceLine"][];
+        };
+        BilledHour: {
+            /** Format: date-time */
+            hour: string;
+            account_id: string | null;
+            account_name: string | null;
+            /** @description In raw units, as billed. */
+            quantity: string;
+            estimated: boolean;
+        };
+        BilledHourPage: {
+            data: components["schemas"]["BilledHour"][];
+            page: components["schemas"]["Page"];
+        };
+        PaymentResult: {
+            /** @enum {string} */
+            status: "paid" | "pending" | "requires_action";
+            /** @description With `requires_action`: the provider's page that completes the payment. */
+            url: string | null;
+        };
+        Credit: {
+            id: string;
+            /**
+             * @description Tenants see granted credits only.
+             * @enum {string}
+             */
+            state: "granted" | "pending_approval";
+            currency: components["schemas"]["Currency"];
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            amount: number;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            remaining: number;
+            reason: string;
+            /** Format: date-time */
+            expires_at: string | null;
+            /** Format: date-time */
+            created_at: string;
+        };
+        CreditPage: {
+            data: components["schemas"]["Credit"][];
+            page: components["schemas"]["Page"];
+        };
+        /** @description Exists always and is empty at first. */
+        BillingProfile: {
+            legal_name: string | null;
+            address_line1: string | null;
+            address_line2: string | null;
+            postal_code: string | null;
+            city: string | null;
+            region: string | null;
+            /** @description ISO 3166-1 alpha-2, such as `DE`. */
+            country: string | null;
+            tax_id: string | null;
+            /** @description Printed on invoices. */
+            po_number: string | null;
+            tax_status: components["schemas"]["TaxStatus"];
+            /** @description Who gets invoices and reminders besides the owners. */
+            emails: string[];
+            currency: components["schemas"]["Currency"];
+            /** @description The currency can no longer be changed. */
+            currency_fixed: boolean;
+            /** @description A paid plan needs a complete profile. */
+            complete: boolean;
+            etag: components["schemas"]["ETag"];
+        };
+        /** @description Replaces the profile: a field that is left out is emptied. */
+        BillingProfilePut: {
+            legal_name?: string | null;
+            address_line1?: string | null;
+            address_line2?: string | null;
+            postal_code?: string | null;
+            city?: string | null;
+            region?: string | null;
+            /** @description ISO 3166-1 alpha-2, such as `DE`. */
+            country?: string | null;
+            tax_id?: string | null;
+            /** @description Printed on invoices. */
+            po_number?: string | null;
+            emails?: components["schemas"]["Email"][] | null;
+            /** @description ISO 4217 code. Left out, it stays as it is. */
+            currency?: string | null;
+        };
+        Card: {
+            brand: string;
+            last4: string;
+            /** Format: int64 */
+            exp_month: number;
+            /** Format: int64 */
+            exp_year: number;
+        };
+        PaymentMethod: {
+            /** @enum {string} */
+            method: "bank_transfer" | "card";
+            /** @description Whether this installation takes cards. */
+            card_available: boolean;
+            card: components["schemas"]["Card"] | null;
+            /** @description How to pay by bank transfer. */
+            instructions: string | null;
+        };
+        CardSetup: {
+            /** @description The provider's page for entering a card. It returns to the console. */
+            url: string;
+        };
+        Budget: {
+            id: string;
+            name: string;
+            /** @description A project's budget counts its share of the usage charges and restricts its accounts only. */
+            project_id: string | null;
+            /**
+             * Format: int64
+             * @description For a month, before tax. In the minor unit of the currency.
+             */
+            amount: number;
+            currency: components["schemas"]["Currency"];
+            /** @description Percentages of `amount` at which a mail is sent. */
+            thresholds: number[];
+            action: components["schemas"]["BudgetAction"];
+            recipients: string[];
+            /**
+             * Format: int64
+             * @description This month. In the minor unit of the currency.
+             */
+            spent: number;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            forecast: number;
+            /** @description Thresholds reached this month. */
+            fired: number[];
+            /** @description The action is in force. */
+            enforced: boolean;
+            /** Format: date-time */
+            lifted_until: string | null;
+            /** Format: date-time */
+            created_at: string;
+            etag: components["schemas"]["ETag"];
+        };
+        BudgetPage: {
+            data: components["schemas"]["Budget"][];
+            page: components["schemas"]["Page"];
+        };
+        BudgetWrite: {
+            name: string;
+            /** @description Null for the whole organisation. */
+            project_id?: string | null;
+            /**
+             * Format: int64
+             * @description For a month, before tax. In the minor unit of the currency.
+             */
+            amount: number;
+            /** @description Percentages of `amount`; 50, 80 and 100 if left out. */
+            thresholds?: number[] | null;
+            /** @description `alert` if left out. */
+            action?: components["schemas"]["BudgetAction"] | null;
+            recipients?: components["schemas"]["Email"][] | null;
+        };
+        Tenant: {
+            id: string;
+            name: string;
+            owner_emails: string[];
+            plan: components["schemas"]["PlanRef"];
+            standing: components["schemas"]["Standing"];
+            currency: components["schemas"]["Currency"];
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            month_to_date: number;
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            balance_due: number;
+            /** @description What is handed out, by `LimitName`; -1 if an account is unlimited. */
+            used: {
+                [key: string]: number;
+            };
+            /** Format: date-time */
+            created_at: string;
+        };
+        TenantPage: {
+            data: components["schemas"]["Tenant"][];
+            page: components["schemas"]["Page"];
+        };
+        LimitOverride: {
+            limit: components["schemas"]["LimitName"];
+            /**
+             * Format: int64
+             * @description -1 is unlimited.
+             */
+            value: number;
+            /** Format: date-time */
+            expires_at: string | null;
+            note: string | null;
+        };
+        TenantDetail: {
+            tenant: components["schemas"]["Tenant"];
+            /** @description With overrides, by `LimitName`; -1 is unlimited. */
+            limits: {
+                [key: string]: number;
+            };
+            overrides: components["schemas"]["LimitOverride"][];
+            credits: components["schemas"]["Credit"][];
+            invoices: components["schemas"]["InvoiceSummary"][];
+            tax_id: string | null;
+            tax_status: components["schemas"]["TaxStatus"];
+        };
+        SuspendRequest: {
+            /**
+             * @description The tenant and its clients are told this.
+             * @enum {string}
+             */
+            reason: "abuse" | "legal" | "other";
+            /** @description For the staff audit log. The tenant does not see it. */
+            note: string;
+        };
+        StaffNote: {
+            /** @description For the staff audit log. The tenant does not see it. */
+            note: string;
+        };
+        TenantPlanPut: {
+            /**
+             * @description Key of a plan.
+             * @example developer
+             */
+            plan: string;
+            /** @description For the staff audit log. The tenant does not see it. */
+            note: string;
+        };
+        LimitOverridePut: {
+            /**
+             * Format: int64
+             * @description -1 is unlimited.
+             */
+            value: number;
+            /** Format: date-time */
+            expires_at?: string | null;
+            /** @description For the staff audit log. The tenant does not see it. */
+            note: string;
+        };
+        CreditCreate: {
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            amount: number;
+            /** @description The tenant sees it. */
+            reason: string;
+            /** Format: date-time */
+            expires_at?: string | null;
+        };
+        MarkPaidRequest: {
+            /**
+             * Format: int64
+             * @description Null for all that is due. In the minor unit of the currency.
+             */
+            amount?: number | null;
+            /** @description Of the bank transfer. */
+            reference: string;
+        };
+        RefundRequest: {
+            /**
+             * Format: int64
+             * @description In the minor unit of the currency.
+             */
+            amount: number;
+            /** @description For the staff audit log. The tenant does not see it. */
+            note: string;
+        };
+        ReconciliationCheck: {
+            name: string;
+            ok: boolean;
+            detail: string | null;
+        };
+        Reconciliation: {
+            /** Format: date-time */
+            checked_at: string;
+            checks: components["schemas"]["ReconciliationCheck"][];
+        };
+        /** @description Sizes in bytes. -1 means that the node has no limit. */
+        NodeCapacity: {
+            name: string;
+            zone: string | null;
+            /** Format: int64 */
+            storage_bytes: number;
+            /** Format: int64 */
+            storage_reserved_bytes: number;
+            /** Format: int64 */
+            storage_used_bytes: number;
+            /** Format: int64 */
+            memory_bytes: number;
+            /** Format: int64 */
+            memory_reserved_bytes: number;
+            /** Format: int64 */
+            memory_used_bytes: number;
+            /** Format: int64 */
+            connections: number;
+        };
+        Capacity: {
+            /** @description The nodes that answer now. */
+            nodes: components["schemas"]["NodeCapacity"][];
+            /** @description The sum of what tenants have handed out to their accounts, by `LimitName`. */
+            allocated: {
+                [key: string]: number;
+            };
+            /**
+             * Format: int64
+             * @description Tenants that `allocated` cannot count, because they have an unlimited account.
+             */
+            unlimited_tenants: number;
+        };
+        StaffAuditEvent: {
+            id: string;
+            /** Format: date-time */
+            time: string;
+            /** @description E-mail address of the staff member. */
+            actor: string;
+            /** @example tenant.suspended */
+            action: string;
+            org_id: string;
+            /**
+             * @description `unknown`: billing did not answer, so the change may or may not have been made.
+             * @enum {string}
+             */
+            result: "success" | "failure" | "unknown";
+            details: {
+                [key: string]: unknown;
+            };
+        };
+        StaffAuditEventPage: {
+            data: components["schemas"]["StaffAuditEvent"][];
+            page: components["schemas"]["Page"];
+        };
+        /** @description What a project's budget enforces. */
+        ProjectRestriction: {
+            project_id: string;
+            /**
+             * @description What the broker enforces; see `BudgetAction`.
+             * @enum {string}
+             */
+            restriction: "none" | "block_growth" | "stop_publish" | "stop_all";
+            /** @enum {string|null} */
+            reason: "payment_overdue" | "budget_exceeded" | "allowance_used" | "abuse" | "legal" | "other" | null;
+        };
     };
     responses: {
         /** @description Problem */
@@ -4788,6 +6330,11 @@ export interface components {
         ReplaceDeleted: boolean;
         /** @description Without it the list is 503 `unavailable` while a stream or bucket of the account has no leader. With it such a one is listed with `cluster.leader` null; its counts are not known and given as 0, and without a quorum of the cluster the list may be old. For showing, not for deciding. */
         AllowStale: boolean;
+        Invoice: string;
+        InvoiceLine: string;
+        Budget: string;
+        Credit: string;
+        LimitN: components["schemas"]["LimitName"];
     };
     requestBodies: never;
     headers: never;
@@ -6726,7 +8273,7 @@ export interface operations {
         parameters: {
             query: {
                 /** @description The permission. */
-                permission: "organization:read" | "organization:write" | "members:read" | "members:write" | "service_accounts:read" | "service_accounts:write" | "audit:read" | "projects:read" | "projects:write" | "accounts:read" | "accounts:write" | "sharing:read" | "sharing:write" | "signing_keys:read" | "signing_keys:write" | "credentials:read" | "credentials:write" | "streams:read" | "streams:write" | "consumers:read" | "consumers:write" | "kv:read" | "kv:write" | "objects:read" | "objects:write" | "messages:read" | "messages:write";
+                permission: "organization:read" | "organization:write" | "members:read" | "members:write" | "service_accounts:read" | "service_accounts:write" | "audit:read" | "projects:read" | "projects:write" | "accounts:read" | "accounts:write" | "sharing:read" | "sharing:write" | "signing_keys:read" | "signing_keys:write" | "credentials:read" | "credentials:write" | "streams:read" | "streams:write" | "consumers:read" | "consumers:write" | "kv:read" | "kv:write" | "objects:read" | "objects:write" | "messages:read" | "messages:write" | "billing:read" | "billing:write";
                 /** @description Id of a project, account or other object of the organisation. Default: the organisation. */
                 resource?: string;
                 /** @description `usrp_…` or `sa_…`; needs members:read. Default: the caller. */
@@ -9646,6 +11193,1260 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listPlans: {
+        parameters: {
+            query?: {
+                /** @description ISO 4217 code; the default currency of the catalogue if left out. */
+                currency?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PlanList"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getLimits: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Limits"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getSubscription: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Subscription"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    putSubscription: {
+        parameters: {
+            query?: never;
+            header?: {
+                "If-Match"?: components["parameters"]["IfMatch"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SubscriptionPut"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Subscription"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    previewSubscription: {
+        parameters: {
+            query: {
+                plan: string;
+            };
+            header?: never;
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SubscriptionPreview"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getUsage: {
+        parameters: {
+            query?: {
+                /** @description RFC 3339 time, or a date in UTC. The start of this month if left out. */
+                from?: string;
+                /** @description Exclusive, written like `from`. The end of this month if left out. */
+                to?: string;
+                granularity?: "hour" | "day" | "month";
+                group_by?: "none" | "project" | "account";
+                /** @description All meters if left out. */
+                meter?: components["schemas"]["Meter"];
+                project_id?: string;
+                account_id?: string;
+            };
+            header?: never;
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Usage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getUsageSummary: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["UsageSummary"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    estimateUsage: {
+        parameters: {
+            query: {
+                /** @description Replicas included. */
+                storage_bytes: number;
+            };
+            header?: never;
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["UsageEstimate"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listInvoices: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["InvoiceSummaryPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getInvoice: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                org: components["parameters"]["Org"];
+                invoice: components["parameters"]["Invoice"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Invoice"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getInvoicePdf: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                org: components["parameters"]["Org"];
+                invoice: components["parameters"]["Invoice"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    "Content-Disposition"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/pdf": string;
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getInvoiceCsv: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                org: components["parameters"]["Org"];
+                invoice: components["parameters"]["Invoice"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    "Content-Disposition"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "text/csv": string;
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listBilledHours: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                org: components["parameters"]["Org"];
+                invoice: components["parameters"]["Invoice"];
+                line: components["parameters"]["InvoiceLine"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["BilledHourPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    payInvoice: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+                invoice: components["parameters"]["Invoice"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PaymentResult"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listCredits: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CreditPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getBillingProfile: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["BillingProfile"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    putBillingProfile: {
+        parameters: {
+            query?: never;
+            header?: {
+                "If-Match"?: components["parameters"]["IfMatch"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["BillingProfilePut"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["BillingProfile"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getPaymentMethod: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PaymentMethod"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deletePaymentMethod: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    setUpCard: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CardSetup"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listBudgets: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["BudgetPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createBudget: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["BudgetWrite"];
+            };
+        };
+        responses: {
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Budget"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getBudget: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                org: components["parameters"]["Org"];
+                budget: components["parameters"]["Budget"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Budget"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    putBudget: {
+        parameters: {
+            query?: never;
+            header?: {
+                "If-Match"?: components["parameters"]["IfMatch"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+                budget: components["parameters"]["Budget"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["BudgetWrite"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Budget"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteBudget: {
+        parameters: {
+            query?: never;
+            header?: {
+                "If-Match"?: components["parameters"]["IfMatch"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+                budget: components["parameters"]["Budget"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    liftBudget: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+                budget: components["parameters"]["Budget"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Budget"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    receiveStripeEvent: {
+        parameters: {
+            query?: never;
+            header: {
+                "Stripe-Signature": string;
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": {
+                    [key: string]: unknown;
+                };
+            };
+        };
+        responses: {
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listTenants: {
+        parameters: {
+            query?: {
+                /** @description Part of a name, an id or an owner's address. */
+                query?: string;
+                state?: components["schemas"]["StandingState"];
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["TenantPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getTenant: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["TenantDetail"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    suspendTenant: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SuspendRequest"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Tenant"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    restoreTenant: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["StaffNote"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Tenant"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    verifyTaxId: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["StaffNote"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Tenant"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    putTenantPlan: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["TenantPlanPut"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Tenant"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    putLimitOverride: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+                limit: components["parameters"]["LimitN"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["LimitOverridePut"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LimitOverride"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteLimitOverride: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+                limit: components["parameters"]["LimitN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createCredit: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["CreditCreate"];
+            };
+        };
+        responses: {
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Credit"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    approveCredit: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+                credit: components["parameters"]["Credit"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Credit"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    markInvoicePaid: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+                invoice: components["parameters"]["Invoice"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["MarkPaidRequest"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Invoice"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    voidInvoice: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+                invoice: components["parameters"]["Invoice"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["StaffNote"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Invoice"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    refundInvoice: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+                invoice: components["parameters"]["Invoice"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["RefundRequest"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Invoice"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listAllPlans: {
+        parameters: {
+            query?: {
+                /** @description ISO 4217 code; the default currency of the catalogue if left out. */
+                currency?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PlanList"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getReconciliation: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Reconciliation"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getCapacity: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Capacity"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listStaffAuditEvents: {
+        parameters: {
+            query?: {
+                /** @description Only those of this tenant. */
+                org_id?: string;
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StaffAuditEventPage"];
+                };
             };
             default: components["responses"]["Problem"];
         };

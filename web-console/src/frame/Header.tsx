@@ -1,18 +1,17 @@
 import { Menu, useMantineColorScheme, type MantineColorScheme } from '@mantine/core';
 import { IconDeviceDesktop, IconLogout, IconMenu2, IconMoon, IconSearch, IconSun } from '@tabler/icons-react';
-import { Link, useMatches } from '@tanstack/react-router';
+import { Link, useMatches, useNavigate } from '@tanstack/react-router';
 import { useContact } from '../api/query-client';
+import type { Me } from '../api/types';
 import { setPrefs, usePrefs } from '../lib/prefs';
 import { Button } from '../ui/Button';
 import { StateMark } from '../ui/StateMark';
 import { menuLook } from '../ui/menu-look';
 import { noteDone } from '../ui/done-notes';
 import type { Crumb } from '../router';
-import { useHere } from './here';
 import { signOut } from './session';
 
-function Breadcrumb() {
-  const here = useHere();
+function Breadcrumb({ place }: { place: React.ReactNode }) {
   const matches = useMatches();
   const crumbs: { crumb: Crumb; path: string }[] = [];
   for (const match of matches) {
@@ -26,19 +25,7 @@ function Breadcrumb() {
   return (
     <nav aria-label="Breadcrumb" className="grow">
       <ol className="crumbs">
-        <li>{here.org.name}</li>
-        {here.project.name === here.account.name ? null : <li>{here.project.name}</li>}
-        <li>
-          {crumbs.length ? (
-            <Link to="/accounts/$account" params={{ account: here.account.id }} activeOptions={{ exact: true }} className="mono">
-              {here.account.name}
-            </Link>
-          ) : (
-            <span aria-current="page" className="mono">
-              {here.account.name}
-            </span>
-          )}
-        </li>
+        {place}
         {crumbs.map(({ crumb, path }, i) => (
           <li key={path}>
             {i < crumbs.length - 1 ? (
@@ -89,8 +76,8 @@ const SCHEMES: [MantineColorScheme, string, typeof IconSun][] = [
   ['auto', 'As the system', IconDeviceDesktop],
 ];
 
-function Person() {
-  const { me } = useHere();
+function Person({ me }: { me: Me }) {
+  const navigate = useNavigate();
   // Without keepTransitions Mantine injects a style element for a moment.
   const { colorScheme, setColorScheme } = useMantineColorScheme({ keepTransitions: true });
   const { zone } = usePrefs();
@@ -117,6 +104,7 @@ function Person() {
         <Menu.Item onClick={() => setPrefs({ zone: zone === 'utc' ? 'local' : 'utc' })}>
           Show times in {zone === 'utc' ? 'local time' : 'UTC'}
         </Menu.Item>
+        {me.staff ? <Menu.Item onClick={() => void navigate({ to: '/staff/tenants' })}>Staff area</Menu.Item> : null}
         <Menu.Item
           leftSection={<IconLogout size={16} stroke={1.6} aria-hidden="true" />}
           onClick={() => {
@@ -130,14 +118,14 @@ function Person() {
   );
 }
 
-export function Header({ onPalette, onDrawer }: { onPalette: () => void; onDrawer: () => void }) {
+export function Header({ me, place, onPalette, onDrawer }: { me: Me; place: React.ReactNode; onPalette?: () => void; onDrawer: () => void }) {
   const { zone } = usePrefs();
   return (
     <header className="topbar">
       <Button look="ghost" square className="only-drawer" aria-label="Open navigation" onClick={onDrawer}>
         <IconMenu2 size={18} stroke={1.6} aria-hidden="true" />
       </Button>
-      <Breadcrumb />
+      <Breadcrumb place={place} />
       <LiveControl />
       <Button
         look="ghost"
@@ -148,12 +136,14 @@ export function Header({ onPalette, onDrawer }: { onPalette: () => void; onDrawe
       >
         {zone === 'utc' ? 'UTC' : 'Local'}
       </Button>
-      <button type="button" className="palette-field" aria-label="Go to or run Ctrl K. Open command palette" onClick={onPalette}>
-        <IconSearch size={15} stroke={1.6} aria-hidden="true" />
-        <span>Go to or run</span>{' '}
-        <kbd>Ctrl K</kbd>
-      </button>
-      <Person />
+      {onPalette ? (
+        <button type="button" className="palette-field" aria-label="Go to or run Ctrl K. Open command palette" onClick={onPalette}>
+          <IconSearch size={15} stroke={1.6} aria-hidden="true" />
+          <span>Go to or run</span>{' '}
+          <kbd>Ctrl K</kbd>
+        </button>
+      ) : null}
+      <Person me={me} />
     </header>
   );
 }

@@ -1,11 +1,13 @@
 import {
   IconBox,
   IconCloudDataConnection,
+  IconGauge,
   IconHistory,
   IconId,
   IconKey,
   IconLayoutDashboard,
   IconPlugConnected,
+  IconReceipt,
   IconRipple,
   IconRobot,
   IconServer2,
@@ -19,11 +21,11 @@ import { useAccount, useOnboarding } from '../api/queries';
 import { bytes, share } from '../lib/format';
 import { stepsDone, STEPS } from '../lib/onboarding';
 import { LevelTube } from '../ui/LevelTube';
-import { Overlay } from '../ui/Overlay';
 import { Brand } from '../ui/Page';
 import { AccountSwitcher } from './AccountSwitcher';
 import { ownStreams, storageLimit } from '../lib/account-words';
 import { useHere } from './here';
+import { useAllowedIn } from './permissions';
 
 /** Pages of an account that need no more than the account. */
 export type AccountPage = `/accounts/$account${'' | '/get-started' | '/connect' | '/streams' | '/kv' | '/objects' | '/credentials' | '/sharing' | '/members' | '/service-accounts' | '/cluster' | '/audit' | '/settings'}`;
@@ -49,7 +51,32 @@ function NavItem({ item, account, onGo }: { item: Item; account: string; onGo?: 
   );
 }
 
-function NavBody({ onGo }: { onGo?: () => void }) {
+export function OrgNav({ org, onGo }: { org: string; onGo?: () => void }) {
+  const mayBill = useAllowedIn(org, 'billing:read');
+  return (
+    <div>
+      <h2>Organisation</h2>
+      <ul>
+        <li>
+          <Link className="nav-link" to="/orgs/$org/limits" params={{ org }} onClick={onGo}>
+            <IconGauge size={16} stroke={1.6} aria-hidden="true" />
+            Limits
+          </Link>
+        </li>
+        {mayBill ? (
+          <li>
+            <Link className="nav-link" to="/orgs/$org/billing" params={{ org }} onClick={onGo}>
+              <IconReceipt size={16} stroke={1.6} aria-hidden="true" />
+              Billing
+            </Link>
+          </li>
+        ) : null}
+      </ul>
+    </div>
+  );
+}
+
+export function NavBody({ onGo }: { onGo?: () => void }) {
   const here = useHere();
   const id = here.account.id;
   const account = useAccount(id);
@@ -114,6 +141,7 @@ function NavBody({ onGo }: { onGo?: () => void }) {
           </ul>
         </div>
       ))}
+      <OrgNav org={here.org.id} onGo={onGo} />
       {usage ? (
         <div className="nav-foot">
           <div className="line small">
@@ -132,22 +160,5 @@ function NavBody({ onGo }: { onGo?: () => void }) {
         </div>
       ) : null}
     </div>
-  );
-}
-
-export function Nav() {
-  return (
-    <nav className="nav" aria-label="Account">
-      <NavBody />
-    </nav>
-  );
-}
-
-/** The same nav behind the menu button of a narrow window. */
-export function NavDrawer({ opened, onClose }: { opened: boolean; onClose: () => void }) {
-  return (
-    <Overlay opened={opened} onClose={onClose} label="Navigation" classNames={{ inner: 'drawer-inner', content: 'drawer nav' }}>
-      <NavBody onGo={onClose} />
-    </Overlay>
   );
 }

@@ -6,9 +6,11 @@ import { useId, useMemo, useState } from 'react';
 import { useStreams, useTree } from '../api/queries';
 import type { Consumer } from '../api/types';
 import { bytes } from '../lib/format';
+import { BILLING_PAGES } from './billing-pages';
 import { useHere } from './here';
 import type { AccountPage } from './Nav';
 import { type Entry, search } from './palette-match';
+import { useAllowedInOrganization } from './permissions';
 import { signOut } from './session';
 import { Overlay } from '../ui/Overlay';
 
@@ -17,6 +19,8 @@ const ICON = { 'Go to': IconArrowRight, Run: IconBolt, Accounts: IconSwitchHoriz
 function useEntries(): Entry[] {
   const here = useHere();
   const account = here.account.id;
+  const org = here.org.id;
+  const mayBill = useAllowedInOrganization('billing:read');
   const navigate = useNavigate();
   const streams = useStreams(account);
   const tree = useTree();
@@ -32,6 +36,9 @@ function useEntries(): Entry[] {
       kind: 'page',
       run: () => void navigate({ to, params }),
     });
+    const orgEntries = [{ to: '/orgs/$org/limits', name: 'Limits' } as const, ...(mayBill ? BILLING_PAGES : [])].map(
+      ({ to, name }): Entry => ({ id: to, group: 'Go to', text: name, kind: 'page', run: () => void navigate({ to, params: { org } }) }),
+    );
     const streamEntries = (streams.data?.data ?? []).map(
       (stream): Entry => ({
         id: `stream/${stream.name}`,
@@ -87,6 +94,7 @@ function useEntries(): Entry[] {
       page('Audit log', '/accounts/$account/audit'),
       page('Settings', '/accounts/$account/settings'),
       page('Get started', '/accounts/$account/get-started'),
+      ...orgEntries,
       ...streamEntries,
       ...consumerEntries,
       { id: 'run/stream', group: 'Run', text: 'Create stream', run: () => void navigate({ to: '/accounts/$account/streams/~new', params }) },
@@ -103,7 +111,7 @@ function useEntries(): Entry[] {
       { id: 'run/out', group: 'Run', text: 'Sign out', run: () => void signOut() },
       ...accounts,
     ];
-  }, [account, navigate, streams.data, tree.data, client, setColorScheme]);
+  }, [account, org, mayBill, navigate, streams.data, tree.data, client, setColorScheme]);
 }
 
 function PaletteBody({ onClose }: { onClose: () => void }) {

@@ -19,8 +19,12 @@ export function useDenied(permission: Permission): string | null {
 }
 
 /** For a part of a page that is left out without the permission. False until the permissions are known. */
-export function useAllowedInOrganization(permission: Permission): boolean {
-  const { org } = useHere();
-  const found = usePrincipal().data?.organizations.find((entry) => entry.id === org.id);
+export function useAllowedIn(org: string, permission: Permission): boolean {
+  const found = usePrincipal().data?.organizations.find((entry) => entry.id === org);
   return found?.permissions.includes(permission) ?? false;
+}
+
+/** `useAllowedIn` for the organisation of the open account. */
+export function useAllowedInOrganization(permission: Permission): boolean {
+  return useAllowedIn(useHere().org.id, permission);
 }

@@ -19,6 +19,7 @@ export const SCOPE_ROWS: readonly { what: string; read: TokenScope | null; write
   { what: 'Members', read: 'members:read', write: 'members:write' },
   { what: 'Service accounts', read: 'service_accounts:read', write: 'service_accounts:write' },
   { what: 'Organisation', read: 'organization:read', write: 'organization:write' },
+  { what: 'Billing', read: 'billing:read', write: 'billing:write' },
   { what: 'Audit log', read: 'audit:read', write: null },
 ];
 

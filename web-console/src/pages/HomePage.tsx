@@ -90,6 +90,7 @@ export function HomePage() {
     refetchInterval: (query) => (query.state.data && query.state.data.onboarding.bootstrap.state !== 'ready' ? 1_000 : false),
   });
   if (me.error instanceof ApiError && me.error.status === 401) return <Navigate to="/signup" replace />;
+  if (me.data?.staff && me.data.organizations.length === 0) return <Navigate to="/staff/tenants" replace />;
   const bootstrap = me.data?.onboarding.bootstrap;
   return (
     <main className="boot">

@@ -18,11 +18,11 @@ import { AuditTable } from '../ui/AuditTable';
 import { Command } from '../ui/Copy';
 import { ErrorPanel } from '../ui/ErrorPanel';
 import { FlowGauge, type Outlet } from '../ui/FlowGauge';
-import { LevelTube } from '../ui/LevelTube';
+import { LevelRow } from '../ui/LevelRow';
 import { PageHead, Section } from '../ui/Page';
-import { StateMark } from '../ui/StateMark';
 import { Empty, Loading, Note, Reconnecting } from '../ui/states';
 import { NeedsLook } from './overview/NeedsLook';
+import { ThisMonth } from './overview/ThisMonth';
 
 /** Consumers are read of at most so many streams; the rest is counted, not shown as healthy. */
 const READ_STREAMS = 12;
@@ -167,25 +167,12 @@ function Limits({ account }: { account: Account }) {
   const free = rows.filter((row) => row.most < 0);
   return (
     <div className="stack" style={{ gap: 16 }}>
-      {limited.map((row) => {
-        const tone = row.percent >= 100 ? 'fault' : row.percent >= 80 ? 'watch' : 'water';
-        return (
-          <div key={row.name}>
-            <div className="line">
-              <span>{row.name}</span>
-              <span className={tone === 'water' ? 'to-end ink2 small' : `to-end state ${tone}`}>
-                {tone === 'water' ? null : <StateMark state={tone} hidden="Near or at its limit:" />}
-                {row.percent > 0 && row.percent < 1 ? 'under 1' : Math.floor(row.percent)}%
-              </span>
-            </div>
-            <LevelTube percent={row.percent} tone={tone} />
-            <div className="tiny ink3" style={{ marginTop: 4 }}>
-              {row.show(row.used ?? 0)} of {row.show(row.most)}
-              {tone === 'water' ? '' : `, ${row.at} at the limit`}
-            </div>
-          </div>
-        );
-      })}
+      {limited.map((row) => (
+        <LevelRow key={row.name} name={row.name} percent={row.percent}>
+          {row.show(row.used ?? 0)} of {row.show(row.most)}
+          {row.percent < 80 ? '' : `, ${row.at} at the limit`}
+        </LevelRow>
+      ))}
       {free.length ? (
         <p className="small ink3">
           Without a limit: {free.map((row) => `${row.name.toLowerCase()} ${row.show(row.used ?? 0)}`).join(', ')}.
@@ -202,6 +189,7 @@ export function OverviewPage() {
   const account = useAccount(id);
   const streams = useStreams(id);
   const mayAudit = useAllowedInOrganization('audit:read');
+  const mayBill = useAllowedInOrganization('billing:read');
   const audit = useAudit(here.org.id, {}, mayAudit);
   const list = useMemo(() => streams.data?.data ?? [], [streams.data]);
   const led = useMemo(() => list.filter((stream) => !leaderless(stream.cluster)), [list]);
@@ -290,7 +278,10 @@ export function OverviewPage() {
             </Section>
           ) : null}
         </div>
-        <Section title="Closest to a limit">{data ? <Limits account={data} /> : null}</Section>
+        <div>
+          {mayBill ? <ThisMonth org={here.org} /> : null}
+          <Section title="Closest to a limit">{data ? <Limits account={data} /> : null}</Section>
+        </div>
       </div>
     </>
   );

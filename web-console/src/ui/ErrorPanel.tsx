@@ -4,6 +4,7 @@ import { dateTime } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
 import { Button } from './Button';
 import { CopyButton } from './Copy';
+import { Refusal } from './Remedy';
 import { StateMark } from './StateMark';
 
 /** Code, request and time, with one button that copies them. */
@@ -93,7 +94,7 @@ export function ErrorLine({ error }: { error: ApiError }) {
     <div className="stack" role="alert">
       <span className="error-line">
         <StateMark state="fault" size={14} hidden="Error" />
-        <span>{error.message}</span>
+        <Refusal error={error} />
       </span>
       <ErrorFacts error={error} />
     </div>

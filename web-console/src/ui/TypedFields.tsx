@@ -1,9 +1,11 @@
 import { useState } from 'react';
 import { durationWords, FORM_UNITS, type FormUnit } from '../lib/duration';
 import { count } from '../lib/format';
+import { money } from '../lib/money';
 import { usePrefs } from '../lib/prefs';
 import { readCount, readPercent, readSequence } from '../lib/typed/count';
 import { durationsWords, readDuration, readDurations } from '../lib/typed/duration';
+import { readMoney } from '../lib/typed/money';
 import type { Reading } from '../lib/typed/reading';
 import { readSize, SIZE_UNITS, type SizeUnit, sizeWords } from '../lib/typed/size';
 import { readTime, timeWords } from '../lib/typed/time';
@@ -127,6 +129,14 @@ export function SequenceField(props: Props) {
 
 export function PercentField(props: Props) {
   return <TypedField {...props} reading={readPercent(props.value)} words={(share) => `${share} %`} />;
+}
+
+export function MoneyField({ currency, ...props }: Props & { currency: string }) {
+  const reading = readMoney(props.value, currency);
+  const words = (amount: number) => money(amount, currency);
+  return (
+    <TypedField placeholder="" {...props} label={`${props.label} in ${currency}`} reading={reading} words={words} />
+  );
 }
 
 export function TimeField({ placeholder = '2026-11-30 09:00', ...props }: Props) {

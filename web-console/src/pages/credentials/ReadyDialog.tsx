@@ -7,6 +7,7 @@ import { fileStem, hiddenCreds, joinCommand, shownCreds } from '../../lib/creds'
 import { dateTime, fromNow } from '../../lib/format';
 import { usePrefs } from '../../lib/prefs';
 import { useNow } from '../../lib/use-now';
+import { saveFile } from '../../lib/save-file';
 import { Button } from '../../ui/Button';
 import { Command, CopyButton } from '../../ui/Copy';
 import { Dialog } from '../../ui/Dialog';
@@ -16,12 +17,7 @@ import { contextCommand } from '../../lib/snippets';
 import { SubjectRights } from './SubjectRights';
 
 function download(name: string, text: string): void {
-  const url = URL.createObjectURL(new Blob([text], { type: 'text/plain' }));
-  const link = document.createElement('a');
-  link.href = url;
-  link.download = name;
-  link.click();
-  URL.revokeObjectURL(url);
+  saveFile(name, new Blob([text], { type: 'text/plain' }));
 }
 
 function Lines({ text, shown }: { text: string; shown: boolean }) {

@@ -1,9 +1,12 @@
 import { useQuery } from '../../api/use-query';
+import { useNavigate, useSearch } from '@tanstack/react-router';
 import { useState } from 'react';
+import { useLimits } from '../../api/billing';
 import { api, dryBody } from '../../api/client';
 import { asApiError } from '../../api/error';
 import { useRefresh } from '../../api/queries';
 import type { Account, DryRun } from '../../api/types';
+import { poolHelp } from '../../lib/billing/limits';
 import { bytes, count, share } from '../../lib/format';
 import { type LimitField, type LimitForm, limitOf, limitProblem, LIMITS, limitsPatch, toLimitForm, usedOf } from '../../lib/limits-model';
 import { useCall } from '../../lib/use-call';
@@ -12,13 +15,16 @@ import { Button } from '../../ui/Button';
 import { FormDialog } from '../../ui/FormDialog';
 import { LevelTube } from '../../ui/LevelTube';
 import { Section } from '../../ui/Page';
+import { Refusal } from '../../ui/Remedy';
 import { StateMark } from '../../ui/StateMark';
 import { Exact } from '../../ui/Tip';
 import { noteDone } from '../../ui/done-notes';
 import { CountField, SizeField } from '../../ui/TypedFields';
 
 export function LimitsSection({ account, blocked }: { account: Account; blocked: string | null }) {
-  const [editing, setEditing] = useState(false);
+  const { edit } = useSearch({ from: '/accounts/$account/settings' });
+  const navigate = useNavigate({ from: '/accounts/$account/settings' });
+  const setEditing = (on: boolean) => void navigate({ search: on ? { edit: 'limits' } : {}, replace: true, resetScroll: false });
   const tiers = account.limits.jetstream === null;
   const show = (value: number, size: boolean) => (value < 0 ? 'no limit' : size ? bytes(value) : count(value));
   return (
@@ -61,7 +67,7 @@ export function LimitsSection({ account, blocked }: { account: Account; blocked:
           })}
         </tbody>
       </table>
-      {editing ? <LimitsDialog account={account} onClose={() => setEditing(false)} /> : null}
+      {edit === 'limits' && !blocked && !tiers ? <LimitsDialog account={account} onClose={() => setEditing(false)} /> : null}
     </Section>
   );
 }
@@ -69,6 +75,7 @@ export function LimitsSection({ account, blocked }: { account: Account; blocked:
 function LimitsDialog({ account, onClose }: { account: Account; onClose: () => void }) {
   const refresh = useRefresh();
   const call = useCall();
+  const pool = useLimits(account.organization_id).data?.limits ?? [];
   const [forms, setForms] = useState<Record<LimitField, LimitForm>>(() => Object.fromEntries(LIMITS.map((row) => [row.field, toLimitForm(limitOf(account, row.field), row.size)])) as Record<LimitField, LimitForm>);
   const wrong = LIMITS.some((row) => limitProblem(forms[row.field], row));
   const patch = limitsPatch(account, forms);
@@ -89,14 +96,14 @@ function LimitsDialog({ account, onClose }: { account: Account; onClose: () => v
       opened
       onClose={onClose}
       title="Change limits"
-      lead="Empty is no limit. A limit below what is in use is refused."
+      lead="Empty is no limit, where the plan has none. A limit below what is in use is refused."
       act="Change limits"
       blocked={wrong ? 'A limit needs mending.' : changed ? (refused?.message ?? null) : 'Nothing is changed yet.'}
       call={call}
       onSubmit={async () => {
         const done = await call.run(async () => {
           await api.PATCH('/v1/accounts/{account}', { ...options, body: patch });
-          await refresh('account');
+          await refresh('account', 'limits');
         }, patch);
         if (!done) return;
         noteDone('Limits changed.');
@@ -107,13 +114,13 @@ function LimitsDialog({ account, onClose }: { account: Account; onClose: () => v
         {LIMITS.map((row) => {
           const form = forms[row.field];
           const set = (next: Partial<LimitForm>) => setForms((before) => ({ ...before, [row.field]: { ...before[row.field], ...next } }));
-          const field = { label: row.name, value: form.text, onChange: (value: string) => set({ text: value }), error: limitProblem(form, row) };
+          const field = { label: row.name, value: form.text, onChange: (value: string) => set({ text: value }), error: limitProblem(form, row), help: poolHelp(pool, row.field, limitOf(account, row.field)) };
           return row.size ? <SizeField key={row.field} {...field} unit={form.unit} onUnit={(unit) => set({ unit })} /> : <CountField key={row.field} {...field} />;
         })}
       </div>
       {refused ? (
         <StateMark state="fault" size={14}>
-          <span style={{ whiteSpace: 'normal' }}>{refused.message}</span>
+          <Refusal error={refused} />
         </StateMark>
       ) : null}
       {dry.data?.warnings.map((warning) => (

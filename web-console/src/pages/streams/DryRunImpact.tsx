@@ -2,6 +2,7 @@ import type { UpdateImpact } from '../../api/types';
 import type { DryRunState } from '../../api/use-dry-run';
 import { removalFigures, removalOf } from '../../lib/removal';
 import { Section } from '../../ui/Page';
+import { Refusal } from '../../ui/Remedy';
 import { StateMark } from '../../ui/StateMark';
 
 const PROGRESS = {
@@ -29,7 +30,7 @@ export function DryRunImpact({ dryRun, things, children }: Props) {
         {dryRun.state === 'refused' ? (
           <p className="finding">
             <StateMark state="fault" size={14} hidden="Refused" />
-            <span>{dryRun.error.message}</span>
+            <Refusal error={dryRun.error} />
           </p>
         ) : null}
         {figures ? (

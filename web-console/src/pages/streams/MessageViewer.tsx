@@ -7,6 +7,7 @@ import { bytes, count, exactTime } from '../../lib/format';
 import { bestView, hexDump, payloadBytes, payloadJson, payloadText, type PayloadView } from '../../lib/payload';
 import { usePrefs } from '../../lib/prefs';
 import { useDenied } from '../../frame/permissions';
+import { saveFile } from '../../lib/save-file';
 import { Button } from '../../ui/Button';
 import { CopyButton } from '../../ui/Copy';
 import { DangerDialog } from '../../ui/DangerDialog';
@@ -18,12 +19,7 @@ import { useQuery } from '../../api/use-query';
 import { PayloadCode } from '../../ui/PayloadCode';
 
 function saveAs(name: string, data: Uint8Array): void {
-  const url = URL.createObjectURL(new Blob([data as BlobPart], { type: 'application/octet-stream' }));
-  const link = document.createElement('a');
-  link.href = url;
-  link.download = name;
-  link.click();
-  URL.revokeObjectURL(url);
+  saveFile(name, new Blob([data as BlobPart], { type: 'application/octet-stream' }));
 }
 
 interface Props {

@@ -8,6 +8,7 @@ import { LevelTube } from '../../ui/LevelTube';
 import { streamReadings } from '../../lib/stream-form';
 import { allRead } from '../../lib/typed/reading';
 import { DryRunImpact } from './DryRunImpact';
+import { FullStreamRows } from './FullStreamRows';
 
 interface Props {
   form: StreamForm;
@@ -53,6 +54,7 @@ export function StreamAside({ form, account, dryRun, tabs }: Props) {
                 </td>
               </tr>
             ) : null}
+            {account && read ? <FullStreamRows org={account.organization_id} maxBytes={size} replicas={toConfig(form).num_replicas ?? 1} storage={form.storage} accountLimit={limit} /> : null}
           </tbody>
         </table>
       </DryRunImpact>

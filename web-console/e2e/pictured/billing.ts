@@ -1,0 +1,87 @@
+import type { Page } from '@playwright/test';
+import type { TestingApi } from '../../testing/api';
+import { GOOD_STANDING } from '../../testing/billing-state';
+import { IDS } from '../../testing/ids';
+import { A, opens, type Shot } from './shot';
+
+export const O = `/orgs/${IDS.org}`;
+export const B = `${O}/billing`;
+const TENANT = `/staff/tenants/${IDS.org}`;
+
+const asStaff = ({ state }: TestingApi) => Object.assign(state.billing, { staff: true, outsider: true });
+
+function overdue({ state }: TestingApi): void {
+  const next = { next_state: 'suspended', next_state_at: '2026-12-25T00:00:00Z' } as const;
+  state.billing.standing = {
+    ...GOOD_STANDING,
+    state: 'restricted',
+    restriction: 'block_growth',
+    reason: 'payment_overdue',
+    ...next,
+  };
+}
+
+function overBudget({ state }: TestingApi): void {
+  Object.assign(state.billing.budgets[1] ?? {}, { enforced: true, spent: 3610, fired: [50, 80, 100] });
+  state.billing.projectRestrictions = [
+    { project_id: IDS.project, restriction: 'stop_publish', reason: 'budget_exceeded' },
+  ];
+}
+
+const previewOf = (button: string) => async (page: Page) => {
+  await opens(button)(page);
+  await page
+    .getByRole('dialog')
+    .getByText(/^(Total|Nothing is charged.*)$/)
+    .waitFor();
+};
+
+/** Limits, billing and the staff area. */
+export const BILLING: readonly Shot[] = [
+  { name: 'org', path: O, state: 'fresh' },
+  { name: 'limits', path: `${O}/limits` },
+  { name: 'limits-form', path: `${A}/settings?edit=limits` },
+  { name: 'billing', path: B },
+  { name: 'billing-free', path: B, state: 'fresh' },
+  {
+    name: 'billing-away',
+    path: B,
+    before: ({ state }) => (state.billing.away = true),
+    act: (page) => page.getByText('Billing is not available').waitFor(),
+  },
+  { name: 'usage', path: `${B}/usage` },
+  {
+    name: 'usage-grouped',
+    path: `${B}/usage?meter=storage_byte_seconds&from=2026-12-07&to=2026-12-13&granularity=hour&group=account`,
+    act: (page) => page.getByText('Table of freight-staging').click(),
+  },
+  { name: 'plan', path: `${B}/plan` },
+  { name: 'plan-upgrade', path: `${B}/plan`, act: previewOf('Change to Pro') },
+  { name: 'plan-cancel', path: `${B}/plan`, act: previewOf('Cancel subscription') },
+  { name: 'budgets', path: `${B}/budgets`, before: overBudget },
+  {
+    name: 'budget-form',
+    path: `${B}/budgets`,
+    act: async (page) => {
+      await opens('Create budget')(page);
+      await page.getByLabel('Amount in USD').fill('1,000');
+    },
+  },
+  { name: 'invoices', path: `${B}/invoices`, before: overdue },
+  {
+    name: 'invoice',
+    path: `${B}/invoices/inv_11`,
+    act: async (page) => {
+      await page.getByRole('button', { name: 'Data out' }).click();
+      await page.getByText('estimated').waitFor();
+    },
+  },
+  { name: 'billing-details', path: `${B}/details` },
+  { name: 'staff', path: '/staff', before: asStaff },
+  { name: 'staff-no-match', path: '/staff/tenants?q=zzz', before: asStaff },
+  { name: 'staff-tenant', path: TENANT, before: asStaff },
+  { name: 'staff-override', path: TENANT, before: asStaff, act: opens('Override Storage on file') },
+  { name: 'staff-capacity', path: '/staff/capacity', before: asStaff },
+  { name: 'staff-reconciliation', path: '/staff/reconciliation', before: asStaff },
+  { name: 'staff-audit', path: '/staff/audit', before: asStaff },
+];

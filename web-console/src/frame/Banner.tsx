@@ -1,0 +1,44 @@
+import { useLimits } from '../api/billing';
+import { useAccount } from '../api/queries';
+import { type Banner, standingBanner } from '../lib/billing/standing';
+import { ButtonLink } from '../ui/Button';
+import { Note } from '../ui/states';
+import { AccountState } from './AccountState';
+import { useHere } from './here';
+import { useAllowedIn } from './permissions';
+
+function useStandingBanner(org: string, project?: string): Banner | null {
+  const { data } = useLimits(org);
+  if (!data) return null;
+  const ofProject = data.project_restrictions.find((entry) => entry.project_id === project);
+  return standingBanner(data.standing, ofProject);
+}
+
+function StandingNote({ org, banner: { tone, title, text, remedy } }: { org: string; banner: Banner }) {
+  const mayBill = useAllowedIn(org, 'billing:read');
+  const action =
+    remedy && mayBill ? (
+      <ButtonLink size="compact" to={`/orgs/$org/billing/${remedy.page}`} params={{ org }}>
+        {remedy.act}
+      </ButtonLink>
+    ) : null;
+  return (
+    <Note tone={tone} role="status" title={title} actions={action}>
+      {text} {remedy && !mayBill ? 'Ask an owner, an admin or a member with the billing role.' : null}
+    </Note>
+  );
+}
+
+export function OrgBanner({ org }: { org: string }) {
+  const banner = useStandingBanner(org);
+  return banner ? <StandingNote org={org} banner={banner} /> : null;
+}
+
+/** One banner, worst first: all clients stopped, then an account out of service, then any other restriction. */
+export function AccountBanner({ orgWide }: { orgWide: boolean }) {
+  const here = useHere();
+  const banner = useStandingBanner(here.org.id, here.project.id);
+  const { state } = useAccount(here.account.id).data ?? here.account;
+  if (!orgWide && state !== 'active' && !banner?.stopsAll) return <AccountState />;
+  return banner ? <StandingNote org={here.org.id} banner={banner} /> : null;
+}

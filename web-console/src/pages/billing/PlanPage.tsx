@@ -1,0 +1,172 @@
+import { useState } from 'react';
+import { usePlans, useSubscription } from '../../api/billing';
+import type { Plan, Subscription } from '../../api/billing-types';
+import { api } from '../../api/client';
+import { dayText } from '../../lib/billing/calendar';
+import { excessText, limitText, PLAN_LIMITS } from '../../lib/billing/limits';
+import { decimalText, meterName, priceLines } from '../../lib/billing/meters';
+import { money } from '../../lib/money';
+import { Button } from '../../ui/Button';
+import { ErrorLine } from '../../ui/ErrorPanel';
+import { Section } from '../../ui/Page';
+import { StateMark } from '../../ui/StateMark';
+import { BillingHead, BillingRead } from './parts';
+import { PlanDialog } from './PlanDialog';
+import { useChange } from './use-change';
+import { useOrg } from './use-org';
+
+function PlanColumn({ plan, current, children }: { plan: Plan; current: boolean; children: React.ReactNode }) {
+  return (
+    <section className={current ? 'plan current' : 'plan'} aria-label={`${plan.name} plan`}>
+      <div>
+        <h2 className="h2">{plan.name}</h2>
+        <p className="reading">
+          {money(plan.price, plan.currency)}
+          <span className="unit">a month</span>
+        </p>
+        <p className="small ink2">
+          {plan.description} {plan.trial_days > 0 && !current ? `A first trial lasts ${plan.trial_days} days.` : null}
+        </p>
+      </div>
+      <div className="line">{children}</div>
+      <dl>
+        {plan.meters.map((meter) => (
+          <div key={meter.meter}>
+            <dt>{meterName(meter.meter)}</dt>
+            <dd>
+              {decimalText(meter.included)} {meter.unit === 'connections' ? '' : meter.unit} included
+              {priceLines(meter, plan.currency).map((line) => (
+                <div key={line} className="tiny ink3">
+                  {line}
+                </div>
+              ))}
+            </dd>
+          </div>
+        ))}
+      </dl>
+      <div>
+        <h3 className="label">Limits</h3>
+        <dl>
+          {PLAN_LIMITS.map(({ name, label }) => (
+            <div key={name}>
+              <dt>{label}</dt>
+              <dd>{limitText(name, plan.limits[name] ?? -1)}</dd>
+            </div>
+          ))}
+        </dl>
+      </div>
+    </section>
+  );
+}
+
+function Scheduled({ subscription: { plan, scheduled, etag } }: { subscription: Subscription }) {
+  const { org, readOnly } = useOrg();
+  const { call, run, busy } = useChange();
+  if (!scheduled) return null;
+  const withdraw = () =>
+    run(etag, async () => {
+      await api.PUT('/v1/orgs/{org}/subscription', {
+        params: { path: { org }, header: { 'If-Match': etag } },
+        body: { plan: plan.key },
+      });
+      return `You stay on ${plan.name}.`;
+    });
+  return (
+    <Section first title={`Changes to ${scheduled.name} on ${dayText(scheduled.effective_at)}`}>
+      <div className="stack" style={{ justifyItems: 'start' }}>
+        {scheduled.excess.length > 0 ? (
+          <div className="small">
+            <StateMark state="watch" className="wrap-words">
+              You stay on {plan.name} until these fit into {scheduled.name}:
+            </StateMark>
+            <ul>
+              {scheduled.excess.map((excess) => (
+                <li key={excess.limit}>{excessText(excess)}</li>
+              ))}
+            </ul>
+          </div>
+        ) : null}
+        <Button blocked={readOnly ?? busy} onClick={() => void withdraw()}>
+          Stay on {plan.name}
+        </Button>
+        {call.error ? <ErrorLine error={call.error} /> : null}
+      </div>
+    </Section>
+  );
+}
+
+function Comparison({ subscription }: { subscription: Subscription }) {
+  const { readOnly } = useOrg();
+  const { plan: own, scheduled } = subscription;
+  const query = usePlans(own.currency);
+  const [chosen, setChosen] = useState<Plan | null>(null);
+  return (
+    <BillingRead query={query} what="plans">
+      {({ data: offered }) => {
+        // The organisation's own version stands in for the newest one; its plan may also not be public.
+        const plans = [...offered.filter((plan) => plan.key !== own.key), own].sort((a, b) => a.price - b.price);
+        const free = offered.find((plan) => plan.price === 0);
+        const action = (plan: Plan) => {
+          if (plan.key === scheduled?.plan)
+            return <StateMark state="work">From {dayText(scheduled.effective_at)}</StateMark>;
+          if (plan !== own) {
+            return (
+              <Button
+                look={plan.price > own.price ? 'primary' : 'plain'}
+                blocked={readOnly}
+                onClick={() => setChosen(plan)}
+              >
+                Change to {plan.name}
+              </Button>
+            );
+          }
+          return (
+            <>
+              <StateMark state="steady">Current plan</StateMark>
+              {free && own.price > 0 && scheduled?.plan !== free.key ? (
+                <Button look="ghost" className="to-end" blocked={readOnly} onClick={() => setChosen(free)}>
+                  Cancel subscription
+                </Button>
+              ) : null}
+            </>
+          );
+        };
+        return (
+          <>
+            <div className="plans">
+              {plans.map((plan) => (
+                <PlanColumn key={plan.key} plan={plan} current={plan === own}>
+                  {action(plan)}
+                </PlanColumn>
+              ))}
+            </div>
+            {chosen ? <PlanDialog subscription={subscription} plan={chosen} onClose={() => setChosen(null)} /> : null}
+          </>
+        );
+      }}
+    </BillingRead>
+  );
+}
+
+export function PlanPage() {
+  const { org } = useOrg();
+  const query = useSubscription(org);
+  const trialEnd = query.data?.status === 'trialing' ? query.data.trial_ends_at : null;
+  const trial = trialEnd ? `Your trial ends on ${dayText(trialEnd)}. ` : '';
+  return (
+    <>
+      <BillingHead
+        title="Plan"
+        facts={`${trial}An upgrade holds at once, a downgrade from the end of the month. Prices are before tax.`}
+      />
+      <BillingRead query={query} what="the subscription">
+        {(subscription) => (
+          <>
+            <Scheduled subscription={subscription} />
+            <Comparison subscription={subscription} />
+          </>
+        )}
+      </BillingRead>
+    </>
+  );
+}

@@ -1,0 +1,71 @@
+import { screen, within } from '@testing-library/react';
+import { expect, it } from 'vitest';
+import { freightState } from '../../../testing/freight';
+import { IDS } from '../../../testing/ids';
+import { renderApp } from '../../../testing/render-app';
+
+function asStaff(path = `/staff/tenants/${IDS.org}`) {
+  const state = freightState();
+  Object.assign(state.billing, { staff: true, outsider: true });
+  const app = renderApp(path, state);
+  /** Replaces the text of the open dialog's fields, presses its button and waits for it to close. */
+  const send = async (act: string, fields: Record<string, string>) => {
+    const dialog = within(await screen.findByRole('dialog'));
+    for (const [label, text] of Object.entries(fields)) {
+      await app.user.clear(dialog.getByLabelText(new RegExp(`^${label}`)));
+      await app.user.paste(text);
+    }
+    await app.user.click(dialog.getByText(act, { selector: 'button' }));
+    await expect.poll(() => screen.queryByRole('dialog')).toBeNull();
+  };
+  return { ...app, billing: state.billing, send };
+}
+
+it('is closed to a tenant', async () => {
+  const { api } = renderApp('/staff/tenants', freightState());
+  await screen.findByText('This area is for staff');
+  expect(api.calls.filter((call) => call.includes('/staff'))).toEqual([]);
+});
+
+it('is where a staff member lands, and searches tenants on the server', async () => {
+  const { user, router } = asStaff('/');
+  await screen.findByText('Meridian Freight');
+  await user.type(screen.getByLabelText('Search tenants'), ' kanda');
+  await expect.poll(() => screen.queryByText('Meridian Freight')).toBeNull();
+  await screen.findByText('¥12,900');
+  expect(router.state.location.href).toBe('/staff/tenants?q=kanda');
+});
+
+it('suspends with a reason and a note, and restores', async () => {
+  const { user, billing, send } = asStaff();
+  await user.click(await screen.findByText('Suspend tenant'));
+  await user.click(await screen.findByText('Abuse'));
+  expect(
+    within(screen.getByRole('dialog'))
+      .getByText('Suspend tenant', { selector: 'button' })
+      .getAttribute('aria-disabled'),
+  ).toBe('true');
+  await send('Suspend tenant', { Note: 'Spam relay' });
+  expect(billing.staffAudit[0]?.details).toEqual({ reason: 'abuse', note: 'Spam relay' });
+  await user.click(screen.getByText('Restore tenant'));
+  await send('Restore tenant', { Note: 'Cleared' });
+  expect(billing.standing.state).toBe('active');
+});
+
+it('sends typed sizes, times and amounts as exact values', async () => {
+  const { user, billing, send } = asStaff();
+  await user.click(await screen.findByLabelText('Override Storage on file'));
+  await send('Set override', { 'Storage on file': '1,5 TiB', Expires: '13.01.2027 09:00', Note: 'Migration' });
+  expect(billing.overrides.at(-1)).toMatchObject({
+    limit: 'storage_bytes',
+    value: 1.5 * 2 ** 40,
+    expires_at: '2027-01-13T09:00:00Z',
+  });
+  await user.click(screen.getByText('Grant credit'));
+  await send('Grant credit', { Amount: '1 000,10', Reason: 'Outage' });
+  await user.click(screen.getByLabelText('Approve $1,000.10'));
+  await expect.poll(() => billing.credits[0]).toMatchObject({ amount: 100_010, state: 'granted', expires_at: null });
+  await user.click(screen.getByLabelText('Mark paid PS-2026-001142'));
+  await send('Mark paid', { Reference: 'Statement 48' });
+  expect(billing.invoices[0]).toMatchObject({ status: 'paid', amount_paid: 10_209 });
+});

@@ -1,0 +1,14 @@
+import { createRootRoute, Outlet } from '@tanstack/react-router';
+import { NotFound, RouteError } from './pages/NotFound';
+import { DoneNotes } from './ui/done-notes';
+
+export const root = createRootRoute({
+  component: () => (
+    <>
+      <Outlet />
+      <DoneNotes />
+    </>
+  ),
+  notFoundComponent: NotFound,
+  errorComponent: RouteError,
+});
