@@ -19,6 +19,10 @@
   </properties>
   <dependencies>
     <dependency>
+      <groupId>io.penstock</groupId>
+      <artifactId>penstock-statement</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -14,4 +14,14 @@ final class HomeOption {
     StackHome home() {
         return StackHome.choose(named);
     }
+
+    /** The stack that was started in this home. */
+    Stack startedStack() {
+        StackHome folder = home();
+        StackState state = StackState.load(folder.state());
+        if (state == null) {
+            throw new StackException("nothing was started in " + folder.root() + ": run ./penstock up");
+        }
+        return new Stack(StackHome.checkout(), folder, state.ports(), Secrets.loadOrCreate(folder.secrets()));
+    }
 }

@@ -14,6 +14,7 @@ import picocli.CommandLine.Command;
             LogsCommand.class,
             NodeCommand.class,
             TokenCommand.class,
+            ClockCommand.class,
             MailSinkCommand.class
         })
 public final class Main {

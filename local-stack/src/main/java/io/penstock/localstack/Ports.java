@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
  * @param keycloak identity provider
  * @param keycloakHealth its health endpoint
  * @param accountService internal REST of the account-service
+ * @param billing internal REST of billing; 0 in the state of a release without billing
  * @param nodes those of the broker nodes, in the order of their names
  */
 public record Ports(
@@ -32,13 +33,15 @@ public record Ports(
         int keycloak,
         int keycloakHealth,
         int accountService,
+        int billing,
         List<NodePorts> nodes) {
     /** How many nodes a stack has unless somebody says otherwise: one a zone. */
     public static final int DEFAULT_NODES = 3;
 
+    private static final int DEFAULT_BILLING = 8091;
     private static final int FIRST_RANDOM = 20_000;
     private static final int LAST_RANDOM = 31_999;
-    private static final int OTHERS = 7;
+    private static final int OTHERS = 8;
     private static final int PER_NODE = 5;
 
     public Ports {
@@ -47,7 +50,7 @@ public record Ports(
 
     /** The ports a person expects: 4222 and on for clients, 8222 and on for monitoring, 8080 for the console. */
     public static Ports defaults(int nodes) {
-        return new Ports(8080, 8025, 1025, 5442, 8180, 9180, 8090, defaultNodes(nodes));
+        return new Ports(8080, 8025, 1025, 5442, 8180, 9180, 8090, DEFAULT_BILLING, defaultNodes(nodes));
     }
 
     private static List<NodePorts> defaultNodes(int nodes) {
@@ -76,7 +79,20 @@ public record Ports(
         for (int i = OTHERS; i < port.length; i += PER_NODE) {
             ofNodes.add(new NodePorts(port[i], port[i + 1], port[i + 2], port[i + 3], port[i + 4]));
         }
-        return new Ports(port[0], port[1], port[2], port[3], port[4], port[5], port[6], ofNodes);
+        return new Ports(port[0], port[1], port[2], port[3], port[4], port[5], port[6], port[7], ofNodes);
+    }
+
+    /** These ports, with a free one for billing if an earlier release chose them. */
+    Ports withBilling() {
+        int chosen = billing;
+        if (chosen == 0 && accountService == defaults(1).accountService && isFree(DEFAULT_BILLING)) {
+            chosen = DEFAULT_BILLING;
+        }
+        while (chosen == 0) {
+            int candidate = random(0).billing;
+            chosen = byUse().containsValue(candidate) ? 0 : candidate;
+        }
+        return new Ports(console, mail, smtp, postgres, keycloak, keycloakHealth, accountService, chosen, nodes);
     }
 
     /** Each port with what wants it, in the order of start. */
@@ -88,6 +104,7 @@ public record Ports(
         uses.put("mail (SMTP)", smtp);
         uses.put("mail (web page)", mail);
         uses.put("account-service", accountService);
+        uses.put("billing", billing);
         for (int i = 0; i < nodes.size(); i++) {
             String node = BrokerNode.name(i);
             uses.put("NATS clients of " + node, nodes.get(i).client());

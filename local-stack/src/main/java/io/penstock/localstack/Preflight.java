@@ -34,6 +34,7 @@ final class Preflight {
                 "data-plane/server/target/dist/nats-server",
                 "account-service/service/target/quarkus-app/quarkus-run.jar",
                 "control-plane/target/quarkus-app/quarkus-run.jar",
+                "billing/target/quarkus-app/quarkus-run.jar",
                 "local-stack/target/keycloak")) {
             if (!Files.exists(checkout.resolve(program))) {
                 problems.add(program + " is not built: run ./penstock build");

@@ -1,13 +1,19 @@
 package io.penstock.localstack;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.util.Base64;
+import java.util.HexFormat;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Passwords and keys of one local stack, made once and kept in a file only its owner reads.
@@ -37,6 +43,46 @@ public record Secrets(
         String session,
         String cluster) {
     private static final ObjectMapper JSON = new ObjectMapper().enable(SerializationFeature.INDENT_OUTPUT);
+
+    /** Password of the role that owns billing's tables (migrations). */
+    public String billingOwnerDatabase() {
+        return derivedPassword("billing owner database");
+    }
+
+    /** Password of the role that billing works with, bound by row-level security. */
+    public String billingAppDatabase() {
+        return derivedPassword("billing app database");
+    }
+
+    /** Password of the staff login. */
+    public String staffLogin() {
+        return derivedPassword("staff login");
+    }
+
+    /** Base64 of the 32 bytes that sign requests from the control plane to billing. */
+    public String billingStatement() {
+        return Base64.getEncoder().encodeToString(derived("billing statement"));
+    }
+
+    /** Base64 of the 32 bytes that sign billing's requests to account-service. */
+    public String meteringStatement() {
+        return Base64.getEncoder().encodeToString(derived("metering statement"));
+    }
+
+    private String derivedPassword(String purpose) {
+        return HexFormat.of().formatHex(derived(purpose), 0, 16);
+    }
+
+    /** Derived from the superuser's password, which no service gets, so that an existing file needs no new entries. */
+    private byte[] derived(String purpose) {
+        try {
+            Mac mac = Mac.getInstance("HmacSHA256");
+            mac.init(new SecretKeySpec(postgresSuperuser.getBytes(UTF_8), "HmacSHA256"));
+            return mac.doFinal(purpose.getBytes(UTF_8));
+        } catch (GeneralSecurityException e) {
+            throw new StackException("this JDK offers no HMAC-SHA256", e);
+        }
+    }
 
     static Secrets loadOrCreate(Path file) {
         try {

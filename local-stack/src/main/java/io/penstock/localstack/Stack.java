@@ -1,6 +1,7 @@
 package io.penstock.localstack;
 
 import io.penstock.localstack.service.AccountService;
+import io.penstock.localstack.service.Billing;
 import io.penstock.localstack.service.BrokerNode;
 import io.penstock.localstack.service.ControlPlane;
 import io.penstock.localstack.service.Keycloak;
@@ -25,7 +26,7 @@ public record Stack(Path checkout, StackHome home, Ports ports, Secrets secrets)
                 List.of(new Postgres(this), new MailSink(this)),
                 List.of(new AccountService(this), new Keycloak(this)),
                 nodes(),
-                List.of(new ControlPlane(this)));
+                List.of(new Billing(this), new ControlPlane(this)));
     }
 
     /** One broker node a zone. */
@@ -74,6 +75,10 @@ public record Stack(Path checkout, StackHome home, Ports ports, Secrets secrets)
 
     public String mailUrl() {
         return "http://localhost:" + ports.mail();
+    }
+
+    public String billingUrl() {
+        return "http://127.0.0.1:" + ports.billing();
     }
 
     public String keycloakUrl() {

@@ -10,6 +10,7 @@ import java.nio.file.Path;
  * <pre>
  * HOME/state.json        what was started, with pids and ports
  *      secrets.json      passwords and keys made at the first start (0600)
+ *      plans.yaml        the plan catalogue, copied from the checkout at the first start
  *      logs/NAME.log     one log a service
  *      data/NAME/        what survives down and up
  *      cache/            unpacked PostgreSQL, optimised Keycloak
@@ -46,6 +47,10 @@ public record StackHome(Path root) {
 
     public Path secrets() {
         return root.resolve("secrets.json");
+    }
+
+    public Path catalog() {
+        return root.resolve("plans.yaml");
     }
 
     public Path log(String service) {

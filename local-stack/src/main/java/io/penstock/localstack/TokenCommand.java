@@ -34,16 +34,12 @@ final class TokenCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        StackHome folder = home.home();
-        StackState state = StackState.load(folder.state());
-        if (state == null) {
-            throw new StackException("nothing was started in " + folder.root() + ": run ./penstock up");
-        }
-        Stack stack = new Stack(StackHome.checkout(), folder, state.ports(), Secrets.loadOrCreate(folder.secrets()));
-        Path file = folder.root().resolve("token.json");
+        Stack stack = home.startedStack();
+        Path file = stack.home().root().resolve("token.json");
         LocalAccess access = Files.exists(file) ? JSON.readValue(file.toFile(), LocalAccess.class) : null;
         if (access == null || !access.endpoint().equals(stack.consoleUrl()) || !works(access)) {
-            access = new FirstToken(URI.create(stack.consoleUrl()), URI.create(stack.mailUrl())).make();
+            access = new FirstToken(URI.create(stack.consoleUrl()), URI.create(stack.mailUrl()))
+                    .make(stack.secrets().staffLogin());
             keep(file, access);
         }
         print(access);

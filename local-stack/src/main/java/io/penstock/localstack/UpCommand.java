@@ -1,6 +1,7 @@
 package io.penstock.localstack;
 
 import io.penstock.localstack.StackState.Started;
+import io.penstock.localstack.access.StaffLogin;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.concurrent.Callable;
@@ -47,6 +48,7 @@ final class UpCommand implements Callable<Integer> {
             throw new StackException("this stack has " + state.ports().nodes().size()
                     + " broker nodes and keeps them; another number needs another --home");
         }
+        state = new StackState(state.ports().withBilling(), state.services());
         Path checkout = StackHome.checkout();
         Preflight.check(checkout, folder, state);
         Stack stack = new Stack(checkout, folder, state.ports(), Secrets.loadOrCreate(folder.secrets()));
@@ -74,6 +76,8 @@ final class UpCommand implements Callable<Integer> {
                   Clients     %s      nats --server … --creds FILE
                   WebSocket   %s
                   Monitoring  %s
+                  Staff       %s  password %s      sign in at the console
+                  Plans       %s
 
                 From Terraform:  ./penstock terraform -chdir=terraform/examples/quickstart apply
 
@@ -84,6 +88,9 @@ final class UpCommand implements Callable<Integer> {
                 stack.clientUrl(),
                 stack.websocketUrl(),
                 stack.monitorUrl(),
+                StaffLogin.EMAIL,
+                stack.secrets().staffLogin(),
+                stack.home().catalog(),
                 stack.home().root());
     }
 }

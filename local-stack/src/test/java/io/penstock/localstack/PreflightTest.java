@@ -26,6 +26,7 @@ class PreflightTest {
                     free.keycloak(),
                     free.keycloakHealth(),
                     free.accountService(),
+                    free.billing(),
                     free.nodes());
             StackHome home = StackHome.at(folder.resolve("home"));
 

@@ -14,6 +14,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -22,6 +24,7 @@ import java.util.stream.Collectors;
  */
 final class Browser {
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Pattern FORM = Pattern.compile("action=\"([^\"]+)\"");
     private static final int MOST_REDIRECTS = 10;
 
     private final HttpClient http =
@@ -30,6 +33,14 @@ final class Browser {
 
     /** Where a call ended up, and what it got there. */
     record Page(URI address, int status, String body) {
+        /** The body of a success; anything else is an error that says what came instead. */
+        JsonNode accepted() {
+            if (status >= 300) {
+                throw new StackException(address + " answered " + status + ": " + body);
+            }
+            return json();
+        }
+
         JsonNode json() {
             try {
                 return JSON.readTree(body);
@@ -56,19 +67,33 @@ final class Browser {
 
     /** Posts JSON; anything but success is an error that says what came instead. */
     JsonNode post(URI address, Map<String, ?> body, Map<String, String> headers) {
+        return call("POST", address, body, headers).accepted();
+    }
+
+    /** Sends JSON, or no body for null. */
+    Page call(String method, URI address, Object body, Map<String, String> headers) {
         try {
             HttpRequest.Builder request = HttpRequest.newBuilder(address)
                     .header("Content-Type", "application/json")
-                    .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)));
+                    .method(
+                            method,
+                            HttpRequest.BodyPublishers.ofString(body == null ? "" : JSON.writeValueAsString(body)));
             headers.forEach(request::header);
-            Page page = send(request, address);
-            if (page.status() >= 300) {
-                throw new StackException("POST " + address + " was refused: " + page.body());
-            }
-            return page.json();
+            return send(request, address);
         } catch (JsonProcessingException e) {
             throw new StackException("a request could not be written", e);
         }
+    }
+
+    /** Opens an address that leads to the identity provider's page, and signs in there. */
+    void signIn(URI address, String email, String password) {
+        Page login = open(address);
+        Matcher form = FORM.matcher(login.body());
+        if (!form.find()) {
+            throw new StackException("the sign-in page " + login.address() + " has no form");
+        }
+        URI action = login.address().resolve(form.group(1).replace("&amp;", "&"));
+        submit(action, Map.of("username", email, "password", password));
     }
 
     private Page follow(HttpRequest.Builder first, URI start) {

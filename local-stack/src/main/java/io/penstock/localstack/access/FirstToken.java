@@ -17,7 +17,6 @@ import java.util.regex.Pattern;
 /** Signs a person up the way everybody does, and makes a token for a service account of the new organisation. */
 public final class FirstToken {
     private static final Pattern CODE = Pattern.compile("\\b(\\d{3}) ?(\\d{3})\\b");
-    private static final Pattern FORM = Pattern.compile("action=\"([^\"]+)\"");
     private static final long PATIENCE_NANOS = 60_000_000_000L;
     private static final long POLL_NANOS = 200_000_000L;
 
@@ -34,8 +33,8 @@ public final class FirstToken {
         this.mail = mail;
     }
 
-    /** Makes everything anew; nothing of an earlier call is used. */
-    public LocalAccess make() {
+    /** Makes everything anew; nothing of an earlier call is used. The staff login lifts the organisation's limits. */
+    public LocalAccess make(String staffPassword) {
         SecureRandom random = new SecureRandom();
         byte[] bytes = new byte[18];
         random.nextBytes(bytes);
@@ -44,9 +43,8 @@ public final class FirstToken {
         signUp(email, password);
         JsonNode me = await("the set-up of the organisation", this::ready);
         String organization = me.at("/organizations/0/id").asText();
-        Map<String, String> headers = Map.of(
-                "X-CSRF-Token", me.get("csrf_token").asText(),
-                "Origin", origin.toString());
+        Map<String, String> headers = sessionHeaders(me);
+        assignUnlimitedPlan(organization, staffPassword);
         URI org = origin.resolve("/v1/orgs/" + organization + "/");
         String account = post(org.resolve("service-accounts"), Map.of("name", "terraform"), headers)
                 .get("id")
@@ -69,14 +67,25 @@ public final class FirstToken {
                 origin.resolve("/v1/signup/" + signup.get("signup_id").asText() + "/verify"),
                 Map.of("code", code, "password", password),
                 Map.of("Origin", origin.toString()));
-        Browser.Page login =
-                browser.open(origin.resolve(verified.get("login_url").asText()));
-        Matcher form = FORM.matcher(login.body());
-        if (!form.find()) {
-            throw new StackException("the sign-in page " + login.address() + " has no form");
-        }
-        URI action = login.address().resolve(form.group(1).replace("&amp;", "&"));
-        browser.submit(action, Map.of("username", email, "password", password));
+        browser.signIn(origin.resolve(verified.get("login_url").asText()), email, password);
+    }
+
+    /** Waits while billing starts. */
+    private void assignUnlimitedPlan(String organization, String staffPassword) {
+        Browser staff = new Browser();
+        staff.signIn(origin.resolve("/auth/login?redirect=/"), StaffLogin.EMAIL, staffPassword);
+        Map<String, String> headers =
+                sessionHeaders(staff.open(origin.resolve("/v1/me")).accepted());
+        URI plan = origin.resolve("/v1/staff/tenants/" + organization + "/plan");
+        Map<String, String> body = Map.of("plan", "unlimited", "note", "Organisation of ./penstock token");
+        await("an answer of billing", () -> {
+            Browser.Page answer = staff.call("PUT", plan, body, headers);
+            return answer.status() == 503 ? null : answer.accepted();
+        });
+    }
+
+    private Map<String, String> sessionHeaders(JsonNode me) {
+        return Map.of("X-CSRF-Token", me.get("csrf_token").asText(), "Origin", origin.toString());
     }
 
     private String code(String email) {

@@ -44,6 +44,7 @@ public final class AccountService implements Service {
         variables.put("QUARKUS_DATASOURCE_USERNAME", "account_service");
         variables.put("QUARKUS_DATASOURCE_PASSWORD", stack.secrets().accountDatabase());
         variables.put("PENSTOCK_STATEMENT_SECRET", stack.secrets().statement());
+        variables.put("PENSTOCK_STATEMENT_BILLING_SECRET", stack.secrets().meteringStatement());
         variables.put("PENSTOCK_KEYSTORE_DIR", folder.resolve("keys").toString());
         variables.put("PENSTOCK_KEYSTORE_KEK_FILE", folder.resolve("kek").toString());
         variables.put("PENSTOCK_BOOTSTRAP_DIR", publicFiles(stack).toString());
@@ -55,6 +56,7 @@ public final class AccountService implements Service {
     @Override
     public boolean ready() {
         return Files.exists(publicFiles(stack).resolve("operator.conf"))
+                && Files.exists(publicFiles(stack).resolve("metering.conf"))
                 && Probe.answers("http://127.0.0.1:" + stack.ports().accountService() + "/q/health/ready");
     }
 }

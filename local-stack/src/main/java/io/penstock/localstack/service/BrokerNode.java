@@ -69,7 +69,7 @@ public final class BrokerNode implements Service {
                   allow_delete: true
                 }
                 include "%s"
-                """.formatted(
+                %s""".formatted(
                         name(),
                         zone(index),
                         ports().client(),
@@ -78,12 +78,19 @@ public final class BrokerNode implements Service {
                         folder.resolve("store"),
                         cluster(),
                         folder.resolve("accounts"),
-                        operator);
+                        operator,
+                        metering());
         try {
             Files.writeString(folder.resolve("node.conf"), configuration);
         } catch (IOException e) {
             throw new StackException("the node's configuration cannot be written: " + e.getMessage(), e);
         }
+    }
+
+    /** The file is missing until an account-service with metering has started once. */
+    private String metering() {
+        Path file = AccountService.publicFiles(stack).resolve("metering.conf");
+        return Files.exists(file) ? "include \"" + file + "\"\n" : "";
     }
 
     /** A node alone is no cluster. */

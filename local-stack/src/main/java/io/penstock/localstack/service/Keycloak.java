@@ -3,11 +3,13 @@ package io.penstock.localstack.service;
 import io.penstock.localstack.Stack;
 import io.penstock.localstack.StackException;
 import io.penstock.localstack.StackHome;
+import io.penstock.localstack.access.StaffLogin;
 import io.penstock.localstack.process.Detached;
 import io.penstock.localstack.process.Java;
 import io.penstock.localstack.process.Probe;
 import io.penstock.localstack.process.ProcessSpec;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -130,6 +132,17 @@ public final class Keycloak implements Service {
     @Override
     public boolean ready() {
         return Probe.answers("http://127.0.0.1:" + stack.ports().keycloakHealth() + "/health/ready");
+    }
+
+    @Override
+    public void afterStart() {
+        try {
+            new StaffLogin(URI.create(stack.keycloakUrl()))
+                    .create(stack.secrets().keycloakAdmin(), stack.secrets().staffLogin());
+        } catch (StackException e) {
+            // A home whose Keycloak administrator was changed must still start.
+            System.err.println("penstock: the staff login could not be set up and may not work: " + e.getMessage());
+        }
     }
 
     @Override

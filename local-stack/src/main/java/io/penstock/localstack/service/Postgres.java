@@ -36,6 +36,16 @@ public final class Postgres implements Service {
             "alter role control_plane_app set lock_timeout = '5s'",
             "alter role control_plane_app set idle_in_transaction_session_timeout = '15s'");
 
+    /** The same for billing/src/main/sql/roles.sql. */
+    private static final List<String> BILLING = List.of(
+            "create schema if not exists billing authorization billing_owner",
+            "alter role billing_owner set search_path = billing",
+            "alter role billing_app set search_path = billing",
+            "alter role billing_app set timezone = 'UTC'",
+            "alter role billing_app set statement_timeout = '50s'",
+            "alter role billing_app set lock_timeout = '10s'",
+            "alter role billing_app set idle_in_transaction_session_timeout = '60s'");
+
     private final Stack stack;
 
     public Postgres(Stack stack) {
@@ -132,18 +142,26 @@ public final class Postgres implements Service {
             role(connection, "account_service", stack.secrets().accountDatabase());
             role(connection, "control_plane_owner", stack.secrets().controlOwnerDatabase());
             role(connection, "control_plane_app", stack.secrets().controlAppDatabase());
+            role(connection, "billing_owner", stack.secrets().billingOwnerDatabase());
+            role(connection, "billing_app", stack.secrets().billingAppDatabase());
+            database(connection, "billing", "billing_owner");
             database(connection, "keycloak", "keycloak");
             database(connection, "account_service", "account_service");
             database(connection, "control_plane", "control_plane_owner");
         } catch (SQLException e) {
             throw new StackException("roles and databases cannot be made: " + e.getMessage(), e);
         }
-        try (Connection connection = connect("control_plane")) {
-            for (String command : CONTROL_PLANE) {
+        schema("control_plane", CONTROL_PLANE);
+        schema("billing", BILLING);
+    }
+
+    private void schema(String database, List<String> commands) {
+        try (Connection connection = connect(database)) {
+            for (String command : commands) {
                 execute(connection, command);
             }
         } catch (SQLException e) {
-            throw new StackException("the control plane's schema cannot be made: " + e.getMessage(), e);
+            throw new StackException("the schema of " + database + " cannot be made: " + e.getMessage(), e);
         }
     }
 
