@@ -80,7 +80,7 @@ final class DatabaseFailures {
             return Optional.of(
                     ProblemException.of(
                             ErrorCode.VALIDATION_FAILED,
-                            "A value is too large to store: names have at most 2,000 bytes, numbers 64 bits, years four digits."));
+                            "A value is too large to store: shorten long names; numbers have at most 64 bits, years four digits."));
         }
         boolean away = state.length() == 5 && AWAY.contains(state.substring(0, 2));
         return away || UNDONE.contains(state) || LOCK_TIMEOUT.equals(state) ? Optional.of(busy()) : Optional.empty();

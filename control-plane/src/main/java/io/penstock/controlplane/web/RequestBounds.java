@@ -1,5 +1,6 @@
 package io.penstock.controlplane.web;
 
+import io.quarkus.runtime.configuration.MemorySizeConverter;
 import io.quarkus.vertx.http.runtime.VertxHttpRecorder;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.RoutingContext;
@@ -7,35 +8,61 @@ import jakarta.ws.rs.container.ContainerRequestContext;
 import jakarta.ws.rs.core.HttpHeaders;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import org.eclipse.microprofile.config.Config;
+import org.eclipse.microprofile.config.ConfigProvider;
 
 /**
  * The bounds of a request's size. The HTTP server refuses without a body, so its own limits lie above these, or are checked after
  * them.
  */
 final class RequestBounds {
-    static final int MAX_BODY_BYTES = 1024 * 1024;
-    static final int MAX_URI_CHARACTERS = 8192;
-    static final int MAX_HEADER_BYTES = 16 * 1024;
+    /** The HTTP server's limit for the request line and for the headers, as application.properties sets it. */
+    private static final int SHIPPED_SERVER_LIMIT = 128 * 1024;
+
+    static final int MAX_BODY_BYTES = serverLimit(ConfigProvider.getConfig(), "max-body-size");
+    static final int MAX_URI_CHARACTERS = bound(ConfigProvider.getConfig(), "max-initial-line-length", 8192);
+    static final int MAX_HEADER_BYTES = bound(ConfigProvider.getConfig(), "max-header-size", 16 * 1024);
 
     private RequestBounds() {}
+
+    /** A limit that the operator has set replaces our own. */
+    static int bound(Config config, String key, int ours) {
+        int limit = serverLimit(config, key);
+        return limit == SHIPPED_SERVER_LIMIT ? ours : limit;
+    }
+
+    private static int serverLimit(Config config, String key) {
+        String size = config.getValue("quarkus.http.limits." + key, String.class);
+        return Math.clamp(new MemorySizeConverter().convert(size).asLongValue(), 0, Integer.MAX_VALUE - 1);
+    }
+
+    private static ProblemException refusal(ErrorCode code, String detail, String param, int bound) {
+        return ProblemException.of(code, String.format(Locale.ROOT, detail, bound))
+                .param(param, bound);
+    }
 
     /** Checks what the request line and the headers tell. */
     static Optional<ProblemException> check(HttpServerRequest request) {
         if (request.uri().length() > MAX_URI_CHARACTERS) {
-            return Optional.of(
-                    ProblemException.of(ErrorCode.URI_TOO_LONG, "Path and query have at most 8,192 characters.")
-                            .param("max_characters", MAX_URI_CHARACTERS));
+            return Optional.of(refusal(
+                    ErrorCode.URI_TOO_LONG,
+                    "Path and query have at most %,d characters.",
+                    "max_characters",
+                    MAX_URI_CHARACTERS));
         }
         long headerBytes = 0;
         for (Map.Entry<String, String> header : request.headers()) {
             headerBytes += header.getKey().length() + header.getValue().length();
         }
         if (headerBytes > MAX_HEADER_BYTES) {
-            return Optional.of(
-                    ProblemException.of(ErrorCode.HEADERS_TOO_LARGE, "The headers have at most 16 KiB together.")
-                            .param("max_bytes", MAX_HEADER_BYTES));
+            return Optional.of(refusal(
+                    ErrorCode.HEADERS_TOO_LARGE,
+                    "The headers have at most %,d bytes together.",
+                    "max_bytes",
+                    MAX_HEADER_BYTES));
         }
         String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
         return length != null && Long.parseLong(length) > MAX_BODY_BYTES
@@ -62,7 +89,6 @@ final class RequestBounds {
     }
 
     static ProblemException bodyTooLarge() {
-        return ProblemException.of(ErrorCode.PAYLOAD_TOO_LARGE, "A body has at most 1 MiB (1,048,576 bytes).")
-                .param("max_bytes", MAX_BODY_BYTES);
+        return refusal(ErrorCode.PAYLOAD_TOO_LARGE, "A body has at most %,d bytes.", "max_bytes", MAX_BODY_BYTES);
     }
 }
