@@ -15,7 +15,7 @@ export class Tenant {
     readonly page: Page,
     readonly account: string,
     private readonly csrf: string,
-    private readonly creds: string,
+    readonly creds: string,
   ) {}
 
   /** An address of the account in the console. */
@@ -29,7 +29,7 @@ export class Tenant {
   }
 
   /** A call of the API as this person, for what a test only needs to be there. */
-  async call<T>(method: 'GET' | 'POST' | 'PATCH', path: string, data?: object): Promise<T> {
+  async call<T>(method: 'GET' | 'POST' | 'PATCH' | 'PUT', path: string, data?: object): Promise<T> {
     const answer = await this.page.request.fetch(`${addresses().api}${path}`, {
       method,
       headers: { 'X-CSRF-Token': this.csrf, Origin: addresses().console, ...(method === 'POST' ? { 'Idempotency-Key': crypto.randomUUID() } : {}) },

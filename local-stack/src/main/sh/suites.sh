@@ -15,7 +15,7 @@ Usage: ./penstock test [SUITE ...]      without a name: all, as CI does; A+B+C r
   wire      real clients and tools against a real node; the same rows against nats-server
   provider  gates and tests of the Terraform provider, against a server by the API document
   services  the control plane against the real identity provider, account-service and node; the services on the
-            data of the first release
+            data of the first release; the Stripe adapter against stripe-mock
   faults    SIGKILL, power loss, bit flips, full disks
   console   type check, lint, unit and component tests of the web console, and its journeys in a browser
   acceptance the Terraform provider's kinds, kills and secrets against the real stack, with the newest Terraform
@@ -147,7 +147,7 @@ suite_console() { build_console; (cd "$ROOT/web-console" && npm test && npx play
 suite_services() {
   build_all
   mvn_run -Dquick -pl control-plane -Dtest.included.tags=e2e -Dtest.excluded.tags= dependency:copy@keycloak surefire:test
-  mvn_run -Dquick -pl local-stack -Dtest.included.tags=e2e -Dtest.excluded.tags= surefire:test
+  mvn_run -Dquick -pl billing,local-stack -Dtest.included.tags=e2e -Dtest.excluded.tags= surefire:test
 }
 
 suite_e2e() {
@@ -185,7 +185,8 @@ install_for() {
   for suite in "$@"; do
     case $suite in
       lint) install_shellcheck; install_console_packages ;;
-      quick | services | acceptance | terraform) install_go_tools ;;
+      quick | acceptance | terraform) install_go_tools ;;
+      services) install_stripe_mock ;;
       wire | faults) install_go_tools; if [ "$(id -u)" = 0 ]; then install_fault_tools; fi ;;
       console | e2e | shots) install_browser; install_console_packages ;;
       chaos) if [ "$(id -u)" = 0 ]; then install_fault_tools; fi ;;
