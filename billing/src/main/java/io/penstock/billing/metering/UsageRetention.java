@@ -1,0 +1,104 @@
+package io.penstock.billing.metering;
+
+import io.penstock.billing.clock.BillingClock;
+import io.penstock.billing.money.BillingPeriod;
+import io.penstock.billing.store.Sql;
+import io.penstock.billing.store.Transactions;
+import io.quarkus.scheduler.Scheduled;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.time.Duration;
+import java.time.Instant;
+
+/** Deletes old usage and metering rows. What leaves the hours or the counters is carried, so they still reconcile. */
+@ApplicationScoped
+public class UsageRetention {
+    /** Hours are deleted a whole month at a time, when the month ended this long ago. */
+    static final Duration HOURS = Duration.ofDays(400);
+
+    static final Duration HELD = Duration.ofDays(90);
+    static final Duration QUARANTINE = Duration.ofDays(90);
+
+    /** Digests only detect conflicts. The counters' sequence numbers keep an older repeat from counting. */
+    static final Duration DIGESTS = Duration.ofDays(7);
+
+    private static final int BATCH_ROWS = 20_000;
+
+    private final Transactions transactions;
+    private final Sql sql;
+    private final BillingClock clock;
+
+    UsageRetention(Transactions transactions, Sql sql, BillingClock clock) {
+        this.transactions = transactions;
+        this.sql = sql;
+        this.clock = clock;
+    }
+
+    @Scheduled(every = "1h", delayed = "10m", concurrentExecution = Scheduled.ConcurrentExecution.SKIP)
+    public void round() {
+        removeOld(clock.now(), Instant.now());
+    }
+
+    void removeOld(Instant now, Instant realNow) {
+        Instant firstKept = BillingPeriod.of(now.minus(HOURS)).start();
+        deleteAll(
+                carrying(
+                        "usage_hour",
+                        """
+                        select h.ctid from usage_org o,
+                          lateral (select ctid from usage_hour where org_id = o.org_id and hour < ? offset 0) h
+                        """,
+                        "org_id",
+                        -1),
+                firstKept);
+        deleteAll(
+                carrying("usage_held", "select ctid from usage_held where received_at < ?", "public_key", -1),
+                now.minus(HELD));
+        // One day more than the delta rule assumes, since a node's clock may be a little ahead.
+        deleteAll(
+                carrying(
+                        "metering_counter", "select ctid from metering_counter where received_at < ?", "public_key", 1),
+                realNow.minus(DeltaRule.COUNTER_RETENTION).minus(Duration.ofDays(1)));
+        deleteAll(plain("usage_late", "month < ?"), firstKept);
+        deleteAll(plain("metering_report", "received_at < ?"), realNow.minus(DIGESTS));
+        deleteAll(plain("metering_quarantine", "received_at < ?"), realNow.minus(QUARANTINE));
+        deleteAll(plain("usage_owner", """
+                        exists (select from usage_owner n
+                                where n.public_key = t.public_key and n.valid_from > t.valid_from and n.valid_from < ?)
+                        """), firstKept);
+        transactions.worker(() -> sql.update("delete from usage_carry where egress_bytes = 0 and storage_byte_seconds = 0"));
+    }
+
+    /** A statement that adds the rows {@code (owner, egress, storage)} of {@code source} to the carry. */
+    static String carry(String source) {
+        return """
+                insert into usage_carry as c (owner, egress_bytes, storage_byte_seconds)
+                select owner, sum(egress), sum(storage) from %s group by owner
+                on conflict (owner) do update
+                set egress_bytes = c.egress_bytes + excluded.egress_bytes,
+                    storage_byte_seconds = c.storage_byte_seconds + excluded.storage_byte_seconds
+                """.formatted(source);
+    }
+
+    private static String carrying(String table, String oldRows, String owner, int sign) {
+        return """
+                with gone as (
+                  delete from %1$s where ctid = any (array(%2$s limit %3$d))
+                  returning %4$s as owner, %5$d * egress_bytes egress, %5$d * storage_byte_seconds storage)
+                """.formatted(table, oldRows, BATCH_ROWS, owner, sign) + carry("gone");
+    }
+
+    private static String plain(String table, String condition) {
+        return "delete from %1$s where ctid = any (array(select ctid from %1$s t where %2$s limit %3$d))"
+                .formatted(table, condition, BATCH_ROWS);
+    }
+
+    private void deleteAll(String statement, Instant before) {
+        int changed;
+        do {
+            changed = transactions.worker(() -> {
+                transactions.lock(Intake.LOCK);
+                return sql.update(statement, before);
+            });
+        } while (changed > 0);
+    }
+}

@@ -1,0 +1,66 @@
+package io.penstock.billing.reconciliation;
+
+import io.penstock.billing.clock.BillingClock;
+import io.penstock.billing.store.Transactions;
+import io.quarkus.scheduler.Scheduled;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.jboss.logging.Logger;
+
+/** Checks that usage, invoices and the ledger agree. It reports differences and repairs nothing. */
+@ApplicationScoped
+public class Reconciliation {
+    private static final Logger LOG = Logger.getLogger(Reconciliation.class);
+    private static final Duration TIME_FOR_A_REQUEST = Duration.ofSeconds(2);
+    private static final Duration TIME_FOR_A_DAY = Duration.ofHours(2);
+
+    /** The daily run skips organisations that another process has compared within this time. */
+    private static final Duration FRESH = Duration.ofHours(12);
+
+    private final Transactions transactions;
+    private final BillingClock clock;
+    private final HourAudit hours;
+    private final UsageChecks usage;
+    private final LedgerChecks ledger;
+
+    public record Result(Instant checkedAt, List<Check> checks) {}
+
+    Reconciliation(
+            Transactions transactions, BillingClock clock, HourAudit hours, UsageChecks usage, LedgerChecks ledger) {
+        this.transactions = transactions;
+        this.clock = clock;
+        this.hours = hours;
+        this.usage = usage;
+        this.ledger = ledger;
+    }
+
+    /** Logs each failed check as an error. */
+    @Scheduled(cron = "0 30 3 * * ?", timeZone = "UTC", concurrentExecution = Scheduled.ConcurrentExecution.SKIP)
+    public void daily() {
+        hours.renew(clock.now().minus(FRESH), TIME_FOR_A_DAY);
+        for (Check check : result().checks()) {
+            if (!check.ok()) {
+                LOG.errorf("reconciliation: %s failed: %s", check.name(), check.detail());
+            }
+        }
+    }
+
+    /** Runs all checks. Hours are compared for as many organisations as a request has time for. */
+    Result now() {
+        hours.renew(clock.now(), TIME_FOR_A_REQUEST);
+        return result();
+    }
+
+    private Result result() {
+        return transactions.worker(() -> {
+            List<Check> checks = new ArrayList<>();
+            checks.add(hours.result());
+            checks.addAll(usage.run());
+            checks.addAll(ledger.run());
+            return new Result(clock.now(), checks);
+        });
+    }
+}
