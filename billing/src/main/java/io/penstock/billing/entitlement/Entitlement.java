@@ -1,0 +1,62 @@
+package io.penstock.billing.entitlement;
+
+import io.penstock.billing.budget.BudgetRestriction;
+import io.penstock.billing.catalog.PlanVersion;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+
+/** What an organisation may have and do. Of two entitlements, the one with the higher generation is newer. */
+public record Entitlement(
+        String orgId,
+        long generation,
+        PlanRef plan,
+        Map<String, Long> limits,
+        Map<String, Long> planLimits,
+        Map<String, Instant> overrideExpiresAt,
+        Standing standing,
+        List<ProjectRestriction> projectRestrictions) {
+    public record PlanRef(String key, int version, String name) {
+        static PlanRef of(PlanVersion plan) {
+            return new PlanRef(plan.key(), plan.version(), plan.name());
+        }
+    }
+
+    public record ProjectRestriction(String projectId, Restriction restriction, String reason) {}
+
+    /** The generation is 0 until the entitlement is stored. */
+    static Entitlement of(
+            String orgId,
+            PlanVersion plan,
+            List<LimitOverride> overrides,
+            Standing standing,
+            List<BudgetRestriction> budgets) {
+        Map<String, Long> limits = new LinkedHashMap<>(plan.limits());
+        Map<String, Instant> expiries = new TreeMap<>();
+        for (LimitOverride override : overrides) {
+            limits.put(override.limit(), override.value());
+            if (override.expiresAt() != null) {
+                expiries.put(override.limit(), override.expiresAt());
+            }
+        }
+        Map<String, ProjectRestriction> projects = new TreeMap<>();
+        for (BudgetRestriction budget : budgets) {
+            if (budget.projectId() != null) {
+                projects.merge(
+                        budget.projectId(),
+                        new ProjectRestriction(budget.projectId(), Restriction.of(budget.action()), budget.reason()),
+                        BinaryOperator.maxBy(Comparator.comparing(ProjectRestriction::restriction)));
+            }
+        }
+        return new Entitlement(
+                orgId, 0, PlanRef.of(plan), limits, plan.limits(), expiries, standing, List.copyOf(projects.values()));
+    }
+
+    Entitlement at(long stored) {
+        return new Entitlement(orgId, stored, plan, limits, planLimits, overrideExpiresAt, standing, projectRestrictions);
+    }
+}

@@ -1,0 +1,47 @@
+package io.penstock.billing.payment;
+
+import io.penstock.billing.clock.BillingClock;
+import io.penstock.billing.store.Sql;
+import io.penstock.billing.web.Caller;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.function.Supplier;
+
+/** Applies a request with an {@code Idempotency-Key} once. */
+@ApplicationScoped
+public class RequestKeys {
+    /** Longer than the control plane remembers a key. */
+    static final Duration RETENTION = Duration.ofDays(7);
+
+    private final Sql sql;
+    private final BillingClock clock;
+    private final Caller caller;
+
+    RequestKeys(Sql sql, BillingClock clock, Caller caller) {
+        this.sql = sql;
+        this.clock = clock;
+        this.caller = caller;
+    }
+
+    /**
+     * Runs {@code work} and returns the id that it made, or returns the id from an earlier request of this caller with
+     * the same operation and key. Without a key, the work always runs. The caller holds the organisation's lock.
+     */
+    public String once(String orgId, String operation, String key, Supplier<String> work) {
+        if (key == null || key.isBlank()) {
+            return work.get();
+        }
+        byte[] name = (caller.id() + "\n" + operation + "\n" + key).getBytes(StandardCharsets.UTF_8);
+        return sql.first(
+                        "select result from request_key where org_id = ? and digest = sha256(?)",
+                        row -> row.getString(1),
+                        orgId,
+                        name)
+                .orElseGet(() -> {
+                    String result = work.get();
+                    sql.update("insert into request_key values (?, sha256(?), ?, ?)", orgId, name, result, clock.now());
+                    return result;
+                });
+    }
+}

@@ -1,0 +1,64 @@
+package io.penstock.billing.payment.provider;
+
+import java.util.Optional;
+
+/** A provider that also keeps cards. The methods declared here throw {@link ProviderException} if it does not answer. */
+public interface CardProvider extends PaymentProvider {
+    /** Whether the provider counts this currency in the same minor unit as our invoices. */
+    boolean accepts(String currency);
+
+    /** Returns the provider's id of a new customer. */
+    String createCustomer(String orgId, String idempotencyKey);
+
+    /** Opens a hosted page on which the customer enters a card. */
+    CardEntry openCardEntry(String customer, String currency, String returnUrl);
+
+    /** Reads a hosted page's state from the provider. */
+    CardEntryState readCardEntry(String entryId);
+
+    /** The card's present details, which its issuer may update; empty if the provider no longer has it. */
+    Optional<Card> readCard(String cardId);
+
+    void removeCard(String cardId);
+
+    /** Reads a dispute from the provider. */
+    Dispute readDispute(String disputeId);
+
+    /**
+     * Checks a webhook's signature. Returns empty for a genuine event of a type that billing does not use.
+     *
+     * @throws IllegalArgumentException if the signature is missing, wrong or too old, or the body is no event
+     */
+    Optional<Event> verify(byte[] body, String signature);
+
+    record CardEntry(String id, String url) {}
+
+    record Card(String id, String brand, String last4, int expMonth, int expYear) {}
+
+    sealed interface CardEntryState {
+        record Open() implements CardEntryState {}
+
+        record Expired() implements CardEntryState {}
+
+        record Entered(Card card) implements CardEntryState {}
+    }
+
+    record Dispute(String id, String chargeReference, String status) {}
+
+    /** An event only names the object that changed. Its state is always read from the provider. */
+    record Event(String id, Subject subject, String objectId) {}
+
+    /** The kind of object that an event names. */
+    enum Subject {
+        /** A charge, by its reference. */
+        CHARGE,
+        /** A hosted page for card entry. */
+        CARD_ENTRY,
+        /** A stored card. */
+        CARD,
+        /** A refund, by its reference. */
+        REFUND,
+        /** A dispute of a charge. */
+        DISPUTE
+    }
+}

@@ -1,0 +1,166 @@
+package io.penstock.billing.payment.stripe;
+
+import com.stripe.Stripe;
+import com.stripe.StripeClient;
+import com.stripe.exception.InvalidRequestException;
+import com.stripe.exception.StripeException;
+import com.stripe.model.PaymentMethod;
+import com.stripe.model.SetupIntent;
+import com.stripe.model.checkout.Session;
+import com.stripe.param.CustomerCreateParams;
+import com.stripe.param.checkout.SessionCreateParams;
+import com.stripe.param.checkout.SessionCreateParams.PaymentMethodOptions;
+import io.penstock.billing.payment.provider.CardProvider;
+import io.penstock.billing.payment.provider.Charge;
+import io.penstock.billing.payment.provider.ChargeResult;
+import io.penstock.billing.payment.provider.ProviderException;
+import io.penstock.billing.payment.provider.Refund;
+import io.penstock.billing.payment.provider.RefundResult;
+import java.util.Currency;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+
+/** Cards through Stripe. Card numbers are entered on Stripe's Checkout page and never reach this service. */
+public final class StripeProvider implements CardProvider {
+    private static final int CONNECT_TIMEOUT_MILLIS = 3_000;
+    private static final int READ_TIMEOUT_MILLIS = 20_000;
+
+    /** Stripe counts these with another number of decimals than ISO 4217 does. */
+    private static final Set<String> OTHER_MINOR_UNIT = Set.of("ISK", "UGX", "MGA");
+
+    private final StripeClient client;
+    private final StripeCharges charges;
+    private final StripeWebhooks webhooks;
+
+    public StripeProvider(String apiBase, String secretKey, String webhookSecret) {
+        Stripe.enableTelemetry = false;
+        client = StripeClient.builder()
+                .setApiKey(secretKey)
+                .setApiBase(apiBase)
+                .setConnectBase(apiBase)
+                .setFilesBase(apiBase)
+                .setMeterEventsBase(apiBase)
+                .setConnectTimeout(CONNECT_TIMEOUT_MILLIS)
+                .setReadTimeout(READ_TIMEOUT_MILLIS)
+                // Stored attempts drive all retries.
+                .setMaxNetworkRetries(0)
+                .build();
+        charges = new StripeCharges(client);
+        webhooks = new StripeWebhooks(webhookSecret);
+    }
+
+    @Override
+    public ChargeResult advance(Charge charge) {
+        return charges.advance(charge);
+    }
+
+    @Override
+    public RefundResult refund(Refund refund) {
+        return charges.refund(refund);
+    }
+
+    @Override
+    public boolean accepts(String currency) {
+        return !OTHER_MINOR_UNIT.contains(currency)
+                && Currency.getInstance(currency).getDefaultFractionDigits() <= 2;
+    }
+
+    @Override
+    public String createCustomer(String orgId, String idempotencyKey) {
+        CustomerCreateParams params = CustomerCreateParams.builder()
+                .putMetadata("org_id", orgId)
+                .build();
+        return call(() -> client.v1().customers().create(params, StripeCharges.key(idempotencyKey)))
+                .getId();
+    }
+
+    @Override
+    public CardEntry openCardEntry(String customer, String currency, String returnUrl) {
+        PaymentMethodOptions.Card authenticate = PaymentMethodOptions.Card.builder()
+                .setRequestThreeDSecure(PaymentMethodOptions.Card.RequestThreeDSecure.ANY)
+                .build();
+        SessionCreateParams params = SessionCreateParams.builder()
+                .setMode(SessionCreateParams.Mode.SETUP)
+                .setCustomer(customer)
+                .setCurrency(currency.toLowerCase(Locale.ROOT))
+                .addPaymentMethodType(SessionCreateParams.PaymentMethodType.CARD)
+                .setPaymentMethodOptions(
+                        PaymentMethodOptions.builder().setCard(authenticate).build())
+                .setSuccessUrl(returnUrl)
+                .setCancelUrl(returnUrl)
+                .build();
+        Session session = call(() -> client.v1().checkout().sessions().create(params));
+        return new CardEntry(session.getId(), session.getUrl());
+    }
+
+    @Override
+    public CardEntryState readCardEntry(String entryId) {
+        Session session = call(() -> client.v1().checkout().sessions().retrieve(entryId));
+        if ("expired".equals(session.getStatus())) {
+            return new CardEntryState.Expired();
+        }
+        if (!"complete".equals(session.getStatus())) {
+            return new CardEntryState.Open();
+        }
+        SetupIntent setup = call(() -> client.v1().setupIntents().retrieve(session.getSetupIntent()));
+        if (!"succeeded".equals(setup.getStatus())) {
+            return new CardEntryState.Open();
+        }
+        return readCard(setup.getPaymentMethod())
+                .<CardEntryState>map(CardEntryState.Entered::new)
+                .orElseGet(CardEntryState.Expired::new);
+    }
+
+    @Override
+    public Optional<Card> readCard(String cardId) {
+        PaymentMethod method = call(() -> client.v1().paymentMethods().retrieve(cardId));
+        if (method.getCustomer() == null || method.getCard() == null) {
+            return Optional.empty();
+        }
+        PaymentMethod.Card card = method.getCard();
+        return Optional.of(new Card(
+                method.getId(),
+                card.getBrand(),
+                card.getLast4(),
+                Math.toIntExact(card.getExpMonth()),
+                Math.toIntExact(card.getExpYear())));
+    }
+
+    @Override
+    public void removeCard(String cardId) {
+        try {
+            client.v1().paymentMethods().detach(cardId);
+        } catch (InvalidRequestException e) {
+            // Stripe refuses to detach a card twice.
+            if (readCard(cardId).isPresent()) {
+                throw new ProviderException(StripeCharges.describe(e));
+            }
+        } catch (StripeException e) {
+            throw new ProviderException(StripeCharges.describe(e));
+        }
+    }
+
+    @Override
+    public Dispute readDispute(String disputeId) {
+        var dispute = call(() -> client.v1().disputes().retrieve(disputeId));
+        return new Dispute(dispute.getId(), dispute.getPaymentIntent(), dispute.getStatus());
+    }
+
+    @Override
+    public Optional<Event> verify(byte[] body, String signature) {
+        return webhooks.verify(body, signature);
+    }
+
+    private static <T> T call(Call<T> call) {
+        try {
+            return call.run();
+        } catch (StripeException e) {
+            throw new ProviderException(StripeCharges.describe(e));
+        }
+    }
+
+    private interface Call<T> {
+        T run() throws StripeException;
+    }
+}

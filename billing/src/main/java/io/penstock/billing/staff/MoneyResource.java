@@ -1,0 +1,115 @@
+package io.penstock.billing.staff;
+
+import io.penstock.billing.credit.CreditView;
+import io.penstock.billing.credit.Credits;
+import io.penstock.billing.invoice.InvoiceView;
+import io.penstock.billing.invoice.Invoices;
+import io.penstock.billing.payment.Payments;
+import io.penstock.billing.payment.Refunds;
+import io.penstock.billing.payment.RequestKeys;
+import io.penstock.billing.store.Transactions;
+import io.penstock.billing.web.Bodies;
+import io.penstock.billing.web.Caller;
+import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.ws.rs.HeaderParam;
+import jakarta.ws.rs.POST;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import org.jboss.resteasy.reactive.ResponseStatus;
+
+/** Staff routes that move a tenant's money. A repeated {@code Idempotency-Key} is applied once. */
+@Path("/internal/v1")
+@Produces("application/json")
+@RunOnVirtualThread
+public class MoneyResource {
+    private final Transactions transactions;
+    private final Bodies bodies;
+    private final Caller caller;
+    private final RequestKeys keys;
+    private final Credits credits;
+    private final Invoices invoices;
+    private final Payments payments;
+    private final Refunds refunds;
+
+    MoneyResource(
+            Transactions transactions,
+            Bodies bodies,
+            Caller caller,
+            RequestKeys keys,
+            Credits credits,
+            Invoices invoices,
+            Payments payments,
+            Refunds refunds) {
+        this.transactions = transactions;
+        this.bodies = bodies;
+        this.caller = caller;
+        this.keys = keys;
+        this.credits = credits;
+        this.invoices = invoices;
+        this.payments = payments;
+        this.refunds = refunds;
+    }
+
+    @POST
+    @Path("/staff/tenants/{org}/credits")
+    @ResponseStatus(201)
+    public CreditView grantCredit(
+            @PathParam("org") String org, @HeaderParam("Idempotency-Key") String key, byte[] body) {
+        StaffForms.Credit form = bodies.read(body, StaffForms.Credit.class);
+        return transactions.change(org, () -> {
+            String id = keys.once(
+                    org,
+                    "credit",
+                    key,
+                    () -> credits.grant(org, form.amount(), form.reason(), form.expiresAt(), caller.id())
+                            .id());
+            return credits.view(org, id);
+        });
+    }
+
+    @POST
+    @Path("/staff/tenants/{org}/credits/{id}/actions/approve")
+    public CreditView approveCredit(@PathParam("org") String org, @PathParam("id") String id, byte[] body) {
+        bodies.read(body, StaffForms.Empty.class);
+        return transactions.change(org, () -> credits.approve(org, id, caller.id()));
+    }
+
+    @POST
+    @Path("/staff/tenants/{org}/invoices/{id}/actions/mark-paid")
+    public InvoiceView markPaid(
+            @PathParam("org") String org,
+            @PathParam("id") String id,
+            @HeaderParam("Idempotency-Key") String key,
+            byte[] body) {
+        StaffForms.MarkPaid form = bodies.read(body, StaffForms.MarkPaid.class);
+        return transactions.change(org, () -> {
+            keys.once(org, "mark-paid " + id, key, () -> payments.recordTransfer(org, id, form.amount(), form.reference()));
+            return invoices.view(org, id);
+        });
+    }
+
+    @POST
+    @Path("/staff/tenants/{org}/invoices/{id}/actions/void")
+    public InvoiceView voidInvoice(@PathParam("org") String org, @PathParam("id") String id, byte[] body) {
+        StaffForms.Note form = bodies.read(body, StaffForms.Note.class);
+        return transactions.change(org, () -> invoices.voidInvoice(org, id, form.note()));
+    }
+
+    @POST
+    @Path("/staff/tenants/{org}/invoices/{id}/actions/refund")
+    public InvoiceView refund(
+            @PathParam("org") String org,
+            @PathParam("id") String id,
+            @HeaderParam("Idempotency-Key") String key,
+            byte[] body) {
+        StaffForms.Refund form = bodies.read(body, StaffForms.Refund.class);
+        return transactions.change(org, () -> {
+            keys.once(org, "refund " + id, key, () -> {
+                refunds.refund(org, id, form.amount(), form.note());
+                return id;
+            });
+            return invoices.view(org, id);
+        });
+    }
+}
