@@ -108,7 +108,7 @@ final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots {
 
     /** Whether this node leads and no other can: what it knows is the present state. */
     boolean sure() {
-        return log.holdsLease();
+        return log != null && log.holdsLease();
     }
 
     ReplicatedLog.Role role() {
