@@ -3,6 +3,7 @@ package io.penstock.broker;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.Restriction;
+import io.penstock.broker.metering.MeterReading;
 import io.penstock.protocol.SubjectMappings;
 import java.util.Collection;
 
@@ -66,6 +67,9 @@ public interface Account {
     int subscriptionCount();
 
     TrafficStats traffic();
+
+    /** Its billable use of this node so far. */
+    MeterReading metered();
 
     /**
      * A client of the server inside this account.

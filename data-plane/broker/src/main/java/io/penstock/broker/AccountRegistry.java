@@ -2,6 +2,7 @@ package io.penstock.broker;
 
 import io.penstock.broker.internal.AccountListener;
 import java.util.Collection;
+import java.util.function.Consumer;
 
 /** The accounts this server knows. All methods may be called from any thread. */
 public interface AccountRegistry {
@@ -19,6 +20,9 @@ public interface AccountRegistry {
 
     /** Forgets an account; its connections are closed with {@link ClosedReason#MISSING_ACCOUNT}. */
     void remove(String name);
+
+    /** Tells {@code listener} of each account that is removed from now on; it must not block. */
+    void onRemoved(Consumer<Account> listener);
 
     Collection<Account> accounts();
 

@@ -213,6 +213,11 @@ public final class JetStream implements AutoCloseable {
         return ask(() -> Reports.stats(host, false), JetStreamStats.NONE);
     }
 
+    /** The sizes of the streams that this node leads, for metering. Never waits. */
+    public CompletableFuture<List<LedStream>> ledStreams() {
+        return LedStreams.measure(host);
+    }
+
     /** Which stream led here does not work, and why; null when all do. */
     public String failedStream() {
         return ask(() -> Reports.failedStream(host), "JetStream gives no answer");

@@ -22,6 +22,8 @@ import java.util.concurrent.atomic.AtomicReference;
  * @param ingestBytes bytes that may wait to be stored in one stream; default 128 MiB
  * @param clusterName name of the cluster; empty on a node alone
  * @param systemAccount name of the system account, shown with what is replicated; empty when there is none
+ * @param meteringAccount name of the account of the usage stream, which tenants must not crowd out: the server's storage
+ *     limit does not apply to it; empty when there is none
  * @param maxPending most bytes of a direct get that names no limit; default 64 MiB
  * @param limits the limits in force; a reload replaces them while JetStream runs
  * @param disk what everything below the store directory is read and written with; default the plain file system
@@ -39,6 +41,7 @@ public record JetStreamOptions(
         long ingestBytes,
         String clusterName,
         String systemAccount,
+        String meteringAccount,
         long maxPending,
         AtomicReference<ServerLimits> limits,
         Disk disk) {
@@ -49,6 +52,7 @@ public record JetStreamOptions(
         Objects.requireNonNull(domain, "domain");
         Objects.requireNonNull(clusterName, "clusterName");
         Objects.requireNonNull(systemAccount, "systemAccount");
+        Objects.requireNonNull(meteringAccount, "meteringAccount");
         Objects.requireNonNull(limits.get().batches(), "batches");
         Objects.requireNonNull(disk, "disk");
         positive(requestQueueLimit, "request_queue_limit");
@@ -121,6 +125,7 @@ public record JetStreamOptions(
         b.ingestBytes = ingestBytes;
         b.clusterName = clusterName;
         b.systemAccount = systemAccount;
+        b.meteringAccount = meteringAccount;
         b.maxPending = maxPending;
         b.batches = batches();
         b.disk = disk;
@@ -134,6 +139,7 @@ public record JetStreamOptions(
         private String domain = "";
         private String clusterName = "";
         private String systemAccount = "";
+        private String meteringAccount = "";
         private boolean syncAlways = true;
         private long syncIntervalNanos = 120_000_000_000L;
         private long maxMemory = -1;
@@ -243,6 +249,11 @@ public record JetStreamOptions(
             return this;
         }
 
+        public Builder meteringAccount(String value) {
+            this.meteringAccount = value;
+            return this;
+        }
+
         public Builder maxPending(long value) {
             this.maxPending = value;
             return this;
@@ -272,6 +283,7 @@ public record JetStreamOptions(
                     ingestBytes,
                     clusterName,
                     systemAccount,
+                    meteringAccount,
                     maxPending,
                     new AtomicReference<>(new ServerLimits(
                             maxMemory,

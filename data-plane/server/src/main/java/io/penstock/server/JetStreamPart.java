@@ -84,6 +84,7 @@ final class JetStreamPart implements JetStreamSource {
             JetStreamOptions own = plain.toBuilder()
                     .disk(disk)
                     .systemAccount(broker.accounts().system().name())
+                    .meteringAccount(options.metering() == null ? "" : options.metering().account())
                     .build();
             ClusterPart cluster = ClusterPart.open(
                     broker, options, identity.name(), disk, own.storeDirectory(), accounts, begunNanos);
@@ -214,6 +215,10 @@ final class JetStreamPart implements JetStreamSource {
     /** Memory streams live in the Java heap. */
     private static long memoryOfMachine() {
         return (long) (Runtime.getRuntime().maxMemory() * StoreRoom.SHARE);
+    }
+
+    JetStream running() {
+        return jetStream;
     }
 
     /** Accounts that have streams here, whether or not they are in use. */

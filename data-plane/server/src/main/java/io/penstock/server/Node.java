@@ -9,6 +9,7 @@ import io.penstock.broker.auth.AccessControl;
 import io.penstock.broker.auth.AuthConfigException;
 import io.penstock.broker.system.AccountReports;
 import io.penstock.broker.system.SystemRequestException;
+import io.penstock.jetstream.JetStream;
 import io.penstock.server.config.ConfigException;
 import io.penstock.server.config.ConfigProblem;
 import io.penstock.server.config.Configuration;
@@ -17,12 +18,15 @@ import io.penstock.server.config.ServerOptions;
 import io.penstock.server.log.Level;
 import io.penstock.server.log.LogSettings;
 import io.penstock.server.log.ServerLog;
+import io.penstock.server.metering.Metering;
+import io.penstock.server.metering.MeteringFigures;
 import io.penstock.server.monitor.Diagnostics;
 import io.penstock.server.monitor.JetStreamSource;
 import io.penstock.server.monitor.Pages;
 import io.penstock.server.monitor.Source;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
@@ -42,6 +46,9 @@ import java.util.concurrent.TimeoutException;
 final class Node implements Source {
     private static final long START_SECONDS = 60;
     private static final long STOP_SECONDS = 10;
+
+    /** How long a server that stops tries to store its last usage report. */
+    private static final Duration LAST_REPORT = Duration.ofSeconds(2);
 
     /** Where the node is in its life. */
     private enum State {
@@ -78,6 +85,9 @@ final class Node implements Source {
 
     /** A vote must wait for an election time-out from here: JetStream may have promised that to a leader before. */
     private long jetStreamOffSince = Main.BEGUN_NANOS;
+
+    /** Null without a {@code metering} block. Written by the main thread. */
+    private volatile Metering metering;
 
     private MonitoringPart monitoring;
     private PortsFile portsFile;
@@ -139,7 +149,13 @@ final class Node implements Source {
         if (options.jetStream() != null) {
             startJetStream(options);
         }
+        if (options.metering() != null) {
+            metering = new Metering(broker, options.metering(), access::account, this::runningJetStream, clock);
+        }
         listen();
+        if (metering != null) {
+            metering.start();
+        }
         state = State.RUNNING;
         log.info("Server is ready");
         writePortsFile();
@@ -148,6 +164,11 @@ final class Node implements Source {
     private void startJetStream(ServerOptions from) throws FatalException {
         jetStream = JetStreamPart.start(broker, identity, from, this::bringIn, jetStreamOffSince);
         jetStream.storedAccounts().forEach(this::bringIn);
+    }
+
+    private JetStream runningJetStream() {
+        JetStreamPart part = jetStream;
+        return part == null ? null : part.running();
     }
 
     private void stopJetStream() {
@@ -301,6 +322,9 @@ final class Node implements Source {
             throw new ConfigException(null, e.getMessage());
         }
         applyJetStream(next);
+        if (metering != null) {
+            metering.reload(next.metering());
+        }
         if (monitoring != null) {
             monitoring.reload(next.broker().tls());
         }
@@ -377,8 +401,18 @@ final class Node implements Source {
     private void close() {
         state = State.STOPPING;
         log.info("Initiating Shutdown...");
+        if (metering != null) {
+            metering.finish(LAST_REPORT);
+        }
         // JetStream first: whoever waits for messages is told while the connections are still there.
         stopJetStream();
+        if (metering != null) {
+            // Clients were served meanwhile, and other nodes can still store that.
+            if (!broker.cluster().nodes().isEmpty()) {
+                metering.finish(LAST_REPORT.dividedBy(4));
+            }
+            metering.close();
+        }
         quietly("closing connections", broker.stop());
         if (monitoring != null) {
             monitoring.close();
@@ -513,6 +547,12 @@ final class Node implements Source {
     @Override
     public JetStreamSource jetStream() {
         return jetStream;
+    }
+
+    @Override
+    public MeteringFigures metering() {
+        Metering running = metering;
+        return running == null ? null : running.figures();
     }
 
     @Override

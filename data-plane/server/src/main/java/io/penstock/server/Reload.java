@@ -51,6 +51,11 @@ record Reload(List<String> changes, boolean auth) {
             new Fixed("Cluster.Host", options -> clustered(options, ClusterOptions::host)),
             new Fixed("Cluster.Port", options -> clustered(options, ClusterOptions::port)),
             new Fixed("Cluster.PeerListen", options -> clustered(options, ClusterOptions::peerListen)),
+            new Fixed(
+                    "Metering.Account",
+                    options -> options.metering() == null
+                            ? "none"
+                            : options.metering().account()),
             new Fixed("FeatureFlags", ServerOptions::featureFlags),
             new Fixed("NoSystemAccount", options -> options.auth().systemAccountDisabled()));
 
@@ -90,6 +95,9 @@ record Reload(List<String> changes, boolean auth) {
         changed("cluster name", old.clusterName(), next.clusterName(), changes);
         files(old, next, changes);
         jetStream(old.jetStream(), next.jetStream(), changes);
+        if (!Objects.equals(old.metering(), next.metering())) {
+            changes.add("metering");
+        }
         boolean auth = auth(old.auth(), next.auth(), changes);
         // Accounts also depend on the resolver's folder, on whether the server has JetStream, and on the cluster's
         // name.

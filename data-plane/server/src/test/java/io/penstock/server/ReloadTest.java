@@ -49,6 +49,19 @@ class ReloadTest {
     }
 
     @Test
+    void changesMeteringButNotItsAccount() throws Exception {
+        String base = "jetstream: true\naccounts { M { jetstream: enabled }, N { jetstream: enabled } }\n";
+        String metered = base + "metering { account: M }";
+
+        assertThat(between(metered, base + "metering { account: M, interval: \"1s\" }")
+                        .changes())
+                .contains("metering");
+        assertThatThrownBy(() -> between(metered, base + "metering { account: N }"))
+                .hasMessage("config reload not supported for Metering.Account: old=M, new=N");
+        assertThatThrownBy(() -> between(base, metered)).hasMessageContaining("Metering.Account: old=none, new=M");
+    }
+
+    @Test
     void carriesChangedUsers() throws Exception {
         Reload reload = between(
                 "accounts { A { users: [ {user: a, password: p} ] } }",

@@ -54,6 +54,9 @@ final class TestingNodes implements AutoCloseable {
     /** How long the next attempt may take: twice as long after one that had no answer. */
     private Duration patience = SHORT;
 
+    /** Further lines of every node's file. */
+    private String settings = "";
+
     /** What a command printed, and how it ended. */
     record Output(int code, String text) {}
 
@@ -81,6 +84,11 @@ final class TestingNodes implements AutoCloseable {
     }
 
     // --- processes ------------------------------------------------------------------------------------------------
+
+    /** Adds lines to the files of the nodes that start from now on. */
+    void configure(String lines) {
+        settings = lines;
+    }
 
     /** Starts all; returns when clients can come to each of them. */
     void startAll() throws IOException {
@@ -134,7 +142,7 @@ final class TestingNodes implements AutoCloseable {
                         clients.get(node),
                         home.resolve("store"),
                         encryption,
-                        accounts,
+                        accounts + settings,
                         clustered ? cluster : ""));
         nodes[node] = TestingNode.start(home, "-c", file.toString());
     }

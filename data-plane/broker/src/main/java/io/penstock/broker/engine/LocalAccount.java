@@ -14,6 +14,8 @@ import io.penstock.broker.TrafficStats;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.Restriction;
+import io.penstock.broker.metering.ConnectionTime;
+import io.penstock.broker.metering.MeterReading;
 import io.penstock.broker.route.WireName;
 import io.penstock.protocol.SubjectMappings;
 import io.penstock.protocol.SubjectTree;
@@ -51,6 +53,9 @@ final class LocalAccount implements Account {
     private final Map<Sub, List<Sub>> shadows = new ConcurrentHashMap<>();
 
     private final Object lock = new Object();
+
+    /** Under {@link #lock}. */
+    private final ConnectionTime connectionTime = new ConnectionTime();
 
     private final LocalInterest interest = new LocalInterest();
     private final LongAdder remoteSubscriptions = new LongAdder();
@@ -122,6 +127,7 @@ final class LocalAccount implements Account {
             }
             connections.put(connection.id(), connection);
             connectionCount = connections.size();
+            connectionTime.set(connectionCount, System.nanoTime());
         }
         return true;
     }
@@ -133,6 +139,7 @@ final class LocalAccount implements Account {
                 return;
             }
             connectionCount = connections.size();
+            connectionTime.set(connectionCount, System.nanoTime());
         }
         engine.accountConnectionsChanged(this);
     }
@@ -521,6 +528,18 @@ final class LocalAccount implements Account {
         TrafficStats sum = new TrafficStats(0, 0, 0, 0, slowConsumers.sum());
         for (AccountLane lane : laneStates()) {
             sum = sum.plus(new TrafficStats(lane.inMessages, lane.inBytes, lane.outMessages, lane.outBytes, 0));
+        }
+        return sum;
+    }
+
+    @Override
+    public MeterReading metered() {
+        MeterReading sum;
+        synchronized (lock) {
+            sum = connectionTime.read(System.nanoTime());
+        }
+        for (AccountLane lane : laneStates()) {
+            sum = sum.plus(lane.metered.read());
         }
         return sum;
     }

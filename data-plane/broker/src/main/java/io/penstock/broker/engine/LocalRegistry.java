@@ -14,12 +14,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
 
 /** The accounts of one broker. */
 final class LocalRegistry implements AccountRegistry {
     private final BrokerEngine engine;
     private final Map<String, LocalAccount> accounts = new ConcurrentHashMap<>();
     private final List<AccountListener> listeners = new CopyOnWriteArrayList<>();
+    private final List<Consumer<Account>> removalListeners = new CopyOnWriteArrayList<>();
     private volatile LocalAccount system;
 
     LocalRegistry(BrokerEngine engine) {
@@ -69,6 +71,12 @@ final class LocalRegistry implements AccountRegistry {
         for (Connection connection : gone.connections()) {
             connection.close(ClosedReason.MISSING_ACCOUNT);
         }
+        removalListeners.forEach(listener -> listener.accept(gone));
+    }
+
+    @Override
+    public void onRemoved(Consumer<Account> listener) {
+        removalListeners.add(listener);
     }
 
     @Override

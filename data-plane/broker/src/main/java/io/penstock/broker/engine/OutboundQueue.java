@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.penstock.broker.ClosedReason;
+import io.penstock.broker.metering.EgressMeter;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -13,9 +14,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * channel. Owned by the connection's loop, but for the count of bytes under way from other lanes.
  */
 final class OutboundQueue {
+    final EgressMeter egress = new EgressMeter();
+
     private final Wire connection;
     private ChannelHandlerContext context;
-    private final ArrayDeque<ByteBuf> waiting = new ArrayDeque<>();
+    private final ArrayDeque<Transfer> waiting = new ArrayDeque<>();
     private long waitingBytes;
     private long passedToChannel;
     private boolean unsent;
@@ -59,13 +62,19 @@ final class OutboundQueue {
         underWay.addAndGet(-bytes);
     }
 
-    /** Takes over a buffer; it goes out at the next flush. */
+    /** Takes over bytes that are no message. */
     void add(ByteBuf bytes) {
+        add(new Transfer(connection, bytes, 0, 0, null));
+    }
+
+    /** Takes over a buffer; it goes out at the next flush. */
+    void add(Transfer transfer) {
+        ByteBuf bytes = transfer.bytes();
         if (closed) {
             bytes.release();
             return;
         }
-        waiting.add(bytes);
+        waiting.add(transfer);
         waitingBytes += bytes.readableBytes();
         queued.lazySet(queued.get() + bytes.readableBytes());
         if (!unsent) {
@@ -87,21 +96,30 @@ final class OutboundQueue {
             any = true;
         }
         if (any) {
-            context.flush();
+            send();
             // A flush may have made room at once.
             while (!waiting.isEmpty() && channel.isWritable()) {
                 write(waiting.poll());
-                context.flush();
+                send();
             }
         }
         measure();
     }
 
-    private void write(ByteBuf bytes) {
+    private void send() {
+        context.flush();
+        if (!closed) {
+            egress.flushed(context);
+        }
+    }
+
+    private void write(Transfer transfer) {
+        ByteBuf bytes = transfer.bytes();
         int size = bytes.readableBytes();
         waitingBytes -= size;
         passedToChannel += size;
         var _ = context.write(bytes, context.voidPromise());
+        egress.passed(transfer.messages(), transfer.messageBytes());
     }
 
     private void measure() {
@@ -147,6 +165,7 @@ final class OutboundQueue {
     void flushAll() {
         while (!waiting.isEmpty()) {
             write(waiting.poll());
+            egress.mark(context);
         }
         context.flush();
     }
@@ -154,9 +173,9 @@ final class OutboundQueue {
     /** Drops what waits and takes no more. */
     void close() {
         closed = true;
-        ByteBuf bytes;
-        while ((bytes = waiting.poll()) != null) {
-            bytes.release();
+        Transfer transfer;
+        while ((transfer = waiting.poll()) != null) {
+            transfer.bytes().release();
         }
         waitingBytes = 0;
         queued.lazySet(0);

@@ -38,8 +38,15 @@ final class Outbox {
     /** What was written before; null when nothing was. */
     private ByteBuf buffer;
 
+    /** Messages that end in {@link #buffer}. A message is counted with its last byte, since metering relies on it. */
     private int messages;
+
     private long messageBytes;
+
+    /** Messages that end in {@link #block}. */
+    private int blockMessages;
+
+    private long blockBytes;
     private List<String> replies;
 
     Outbox(Wire connection, Lane lane) {
@@ -53,8 +60,6 @@ final class Outbox {
         int content = withHeaders ? message.contentLength() : message.payloadLength;
         boolean ready = message.tailOffset >= 0 && (withHeaders || message.headerLength == 0);
         int head = subjectLength + sub.sidField.length + OVERHEAD + message.replyLength;
-        messages++;
-        messageBytes += content;
         if (connection.tracksReplies && message.replyLength > 0) {
             addReply(message);
         }
@@ -82,8 +87,6 @@ final class Outbox {
         for (int i = 0; queues > 0 && i < message.chosen; i++) {
             head += message.chosenNode[i] == node ? message.chosenQueue[i].length + 1 : 0;
         }
-        messages++;
-        messageBytes += content;
         byte[] out = reserve(content < DIRECT_FROM ? head + content : head);
         int p = length;
         out[p] = (byte) (withHeaders ? 'H' : 'R');
@@ -136,6 +139,8 @@ final class Outbox {
     private void content(Frame message, boolean withHeaders, boolean ready, int content) {
         if (content < DIRECT_FROM) {
             small(message, withHeaders, ready);
+            blockMessages++;
+            blockBytes += content;
         } else if (content < SHARED_FROM) {
             ByteBuf target = moveToBuffer(ready ? message.tailLength : message.contentLength() + 2);
             if (ready) {
@@ -143,7 +148,12 @@ final class Outbox {
             } else {
                 writeContent(target, message, withHeaders);
             }
+            messages++;
+            messageBytes += content;
         } else {
+            handOverBlock();
+            messages++;
+            messageBytes += content;
             large(message, withHeaders, ready);
         }
     }
@@ -165,7 +175,6 @@ final class Outbox {
     }
 
     private void large(Frame message, boolean withHeaders, boolean ready) {
-        handOverBlock();
         if (ready) {
             pass(message.sharedTail().retainedDuplicate());
             return;
@@ -199,6 +208,10 @@ final class Outbox {
         if (length > 0) {
             buffer.writeBytes(block, 0, length);
             length = 0;
+            messages += blockMessages;
+            messageBytes += blockBytes;
+            blockMessages = 0;
+            blockBytes = 0;
         }
         return buffer;
     }

@@ -43,6 +43,7 @@ final class Publisher {
     void bind(LocalAccount bound, ConnectRequest said, Permissions permissions) {
         account = bound;
         counters = bound.lane(lane);
+        connection.outbound.egress.bind(connection.identity().management() ? null : counters.metered);
         request = said;
         guard = new PublishGuard(permissions);
         management = connection.identity().management();
@@ -55,6 +56,9 @@ final class Publisher {
         bytes += size;
         counters.inMessages++;
         counters.inBytes += size;
+        if (!management) {
+            counters.metered.received(size);
+        }
         Frame message = lane.begin();
         if (message == null) {
             return;

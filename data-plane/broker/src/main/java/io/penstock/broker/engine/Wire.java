@@ -134,7 +134,7 @@ abstract class Wire {
         beforeTake(transfer);
         outMessages.lazySet(outMessages.get() + transfer.messages());
         outBytes.lazySet(outBytes.get() + transfer.messageBytes());
-        outbound.add(transfer.bytes());
+        outbound.add(transfer);
         if (backpressure.isOverflowing()) {
             slowConsumer(ClosedReason.SLOW_CONSUMER_PENDING_BYTES);
         }

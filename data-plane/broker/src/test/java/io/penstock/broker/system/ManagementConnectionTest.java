@@ -10,6 +10,7 @@ import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.Management;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.broker.metering.MeterReading;
 import io.penstock.broker.resolver.ResolverConfig;
 import io.penstock.broker.testing.TestingBroker;
 import io.penstock.broker.testing.TestingOperator;
@@ -121,6 +122,27 @@ class ManagementConnectionTest {
         await(() -> in(two).connectionCount() == 0);
         late.send("SUB " + INBOX + " 1");
         late.flush();
+    }
+
+    @Test
+    void isNotMetered() throws Exception {
+        TestingWire control = admitted(management(one));
+        TestingWire tenant = admitted(tenant(one));
+        for (TestingWire wire : List.of(control, tenant)) {
+            wire.send("SUB data 1");
+            wire.flush();
+        }
+
+        control.publish("data", "", "1234567");
+        tenant.publish("data", "", "123");
+        for (TestingWire wire : List.of(control, tenant)) {
+            wire.message();
+            wire.message();
+            wire.flush();
+        }
+
+        MeterReading reading = in(one).metered();
+        assertThat(reading).isEqualTo(new MeterReading(1, 3, 2, 10, reading.connectionMillis(), 1));
     }
 
     @Test

@@ -177,7 +177,7 @@ final class StreamChanges {
             return;
         }
         if ((accountMax >= 0 && added > accountMax - accountReserved)
-                || (serverMax >= 0 && added > serverMax - serverReserved)) {
+                || (serverMax >= 0 && added > serverMax - serverReserved && !account.isMetering())) {
             throw memory ? JsError.MEMORY_RESOURCES_EXCEEDED.raise() : JsError.STORAGE_RESOURCES_EXCEEDED.raise();
         }
     }

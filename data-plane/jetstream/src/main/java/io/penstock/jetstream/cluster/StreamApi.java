@@ -380,7 +380,8 @@ final class StreamApi {
             } else {
                 overlap(account.name(), config);
                 new Usages(machine.state()).check(account, config, null);
-                StreamGroups.Found found = placing.find(config);
+                StreamGroups.Found found = placing.find(
+                        account.isMetering() ? config.toBuilder().maxBytes(-1).build() : config);
                 group = found.group();
                 if (found.made() != null) {
                     records.add(found.made());

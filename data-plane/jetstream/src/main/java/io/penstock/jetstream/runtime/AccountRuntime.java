@@ -392,6 +392,11 @@ public final class AccountRuntime {
         return ledger;
     }
 
+    /** Whether it holds the usage stream, which is stored and reserved even beyond the server's limit. */
+    public boolean isMetering() {
+        return name.equals(host.options().meteringAccount());
+    }
+
     public String name() {
         return name;
     }

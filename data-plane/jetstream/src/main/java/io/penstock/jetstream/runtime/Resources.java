@@ -156,7 +156,7 @@ public final class Resources {
                 return JsError.ACCOUNT_RESOURCES_EXCEEDED.of();
             }
         }
-        if (serverMax >= 0 && host.storedBytes(inMemory) + size > serverMax) {
+        if (serverMax >= 0 && host.storedBytes(inMemory) + size > serverMax && !account.isMetering()) {
             return JsError.INSUFFICIENT_RESOURCES.of();
         }
         return null;

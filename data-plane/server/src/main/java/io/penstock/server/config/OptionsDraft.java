@@ -58,6 +58,8 @@ final class OptionsDraft {
     Path storeDirectory;
     final JetStreamReader.Draft jetStreamDraft = new JetStreamReader.Draft();
 
+    MeteringSettings metering;
+
     String user;
     String password;
     String token;
@@ -110,6 +112,7 @@ final class OptionsDraft {
                 metadata,
                 broker(listenHost),
                 jetStream ? jetStreamDraft.build(storeDirectory) : null,
+                metering,
                 auth(),
                 new ServerOptions.Logging(
                         logFile,

@@ -194,6 +194,7 @@ final class OptionsReader extends BlockReader {
             case "ports_file_dir" -> options.portsFileDirectory = path(value);
             case "store_dir", "storedir" -> JetStreamReader.storeDirectory(value, options);
             case "jetstream" -> JetStreamReader.read(value, options, problems);
+            case "metering" -> MeteringReader.read(value, options, problems);
             default -> {
                 return false;
             }

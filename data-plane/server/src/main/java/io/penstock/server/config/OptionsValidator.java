@@ -25,6 +25,7 @@ final class OptionsValidator {
         validator.trust();
         validator.cluster();
         validator.monitoring();
+        MeteringReader.check(options, problems);
     }
 
     private void monitoring() {

@@ -16,6 +16,7 @@ import java.util.Map;
  * @param metadata {@code server_metadata}
  * @param broker listeners and limits of connections
  * @param jetStream JetStream, or null when it is off
+ * @param metering usage reports, or null for none
  * @param auth accounts and users
  * @param clusterName {@code cluster.name}, or null
  * @param featureFlags {@code feature_flags}, shown in monitoring
@@ -28,6 +29,7 @@ public record ServerOptions(
         Map<String, String> metadata,
         BrokerOptions broker,
         JetStreamSettings jetStream,
+        MeteringSettings metering,
         AuthConfig auth,
         Logging logging,
         Monitoring monitoring,

@@ -4,6 +4,7 @@ import io.penstock.broker.Account;
 import io.penstock.broker.BrokerStats;
 import io.penstock.broker.TrafficStats;
 import io.penstock.jetstream.StorageFigures;
+import io.penstock.server.metering.MeteringFigures;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.ToLongFunction;
@@ -26,6 +27,10 @@ final class Metrics {
         JetStreamSource jetStream = source.jetStream();
         if (jetStream != null) {
             metrics.jetStream(jetStream);
+        }
+        MeteringFigures metering = source.metering();
+        if (metering != null) {
+            metrics.metering(metering);
         }
         metrics.runtime();
         return metrics.out.append("# EOF\n").toString();
@@ -81,6 +86,16 @@ final class Metrics {
         counter("penstock_slow_routes", "Routes closed because the other node did not read.", routes.slowConsumers());
         counter("penstock_stalled_producers", "Times a producer was slowed.", stats.stalledClients());
         counter("penstock_authentication_failures", "Refused connections.", stats.authenticationErrors());
+    }
+
+    private void metering(MeteringFigures figures) {
+        counter("penstock_metering_reports_sent", "Usage reports that the stream acknowledged.", figures.sent());
+        counter("penstock_metering_reports_failed", "Usage reports refused or not answered.", figures.failed());
+        gauge("penstock_metering_waiting_accounts", "Accounts with unreported usage.", figures.waitingAccounts());
+        gauge(
+                "penstock_metering_report_age_seconds",
+                "Time since the stream last had all usage of this node.",
+                Math.max(0, source.clock().millis() - figures.completeMillis()) / 1000);
     }
 
     private void accounts() {

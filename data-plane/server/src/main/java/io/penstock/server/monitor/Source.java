@@ -3,6 +3,7 @@ package io.penstock.server.monitor;
 import io.penstock.broker.Broker;
 import io.penstock.broker.system.AccountReports;
 import io.penstock.server.config.ServerOptions;
+import io.penstock.server.metering.MeteringFigures;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
@@ -24,6 +25,11 @@ public interface Source {
 
     /** JetStream, or null when it is off. */
     JetStreamSource jetStream();
+
+    /** How usage reports go, or null without metering. */
+    default MeteringFigures metering() {
+        return null;
+    }
 
     /** The bound monitoring port, 0 when there is none. */
     int httpPort();

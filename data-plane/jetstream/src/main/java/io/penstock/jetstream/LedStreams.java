@@ -1,0 +1,67 @@
+package io.penstock.jetstream;
+
+import io.penstock.jetstream.runtime.Engine;
+import io.penstock.jetstream.runtime.Host;
+import io.penstock.jetstream.runtime.StreamRuntime;
+import io.penstock.jetstream.state.Phase;
+import io.penstock.jetstream.state.StreamMachine;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Measures the streams that this node leads, in short tasks so that the loop goes on serving. Owned by the loop. */
+final class LedStreams {
+    private static final int STREAMS_PER_TASK = 256;
+
+    private final Host host;
+    private final List<StreamRuntime> streams = new ArrayList<>();
+    private final List<LedStream> measured = new ArrayList<>();
+    private final CompletableFuture<List<LedStream>> done = new CompletableFuture<>();
+
+    private LedStreams(Host host) {
+        this.host = host;
+    }
+
+    /** From any thread. */
+    static CompletableFuture<List<LedStream>> measure(Host host) {
+        LedStreams run = new LedStreams(host);
+        host.loop().execute(run::begin);
+        return run.done;
+    }
+
+    private void begin() {
+        for (Engine engine : host.engines()) {
+            streams.addAll(engine.led());
+        }
+        measureFrom(0);
+    }
+
+    private void measureFrom(int first) {
+        int end = Math.min(streams.size(), first + STREAMS_PER_TASK);
+        long now = host.loop().steady();
+        for (StreamRuntime stream : streams.subList(first, end)) {
+            if (counts(stream)) {
+                StreamMachine machine = stream.machine();
+                long bytes = machine.store().state().bytes() * machine.config().numReplicas();
+                measured.add(new LedStream(stream, stream.account().name(), bytes, now));
+            }
+        }
+        if (end == streams.size()) {
+            done.complete(measured);
+        } else {
+            host.loop().execute(() -> measureFrom(end));
+        }
+    }
+
+    /**
+     * The lease excludes a second leader, and the phase excludes the second copy of a stream that moves. An account that
+     * is deleted or has lost JetStream cannot reach its files and does not pay for them.
+     */
+    private static boolean counts(StreamRuntime stream) {
+        return stream.account().stream(stream.name()) == stream
+                && stream.account().client() != null
+                && stream.engine().leading()
+                && stream.engine().sure()
+                && stream.machine().phase() == Phase.SERVING;
+    }
+}

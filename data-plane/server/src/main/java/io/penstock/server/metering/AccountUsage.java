@@ -1,0 +1,30 @@
+package io.penstock.server.metering;
+
+import io.penstock.broker.metering.MeterReading;
+import java.math.BigInteger;
+
+/** The values that a report carries for one account. */
+record AccountUsage(
+        long inBytes,
+        long inMessages,
+        long outBytes,
+        long outMessages,
+        BigInteger storageByteSeconds,
+        long connectionSeconds,
+        int connections,
+        long storedBytes) {
+    static final AccountUsage NONE = of(MeterReading.ZERO, BigInteger.ZERO, 0);
+
+    /** Fractions of a second are left for a later report. */
+    static AccountUsage of(MeterReading reading, BigInteger storageByteNanos, long storedBytes) {
+        return new AccountUsage(
+                reading.inBytes(),
+                reading.inMessages(),
+                reading.outBytes(),
+                reading.outMessages(),
+                storageByteNanos.divide(BigInteger.valueOf(1_000_000_000)),
+                reading.connectionMillis() / 1000,
+                reading.connections(),
+                storedBytes);
+    }
+}

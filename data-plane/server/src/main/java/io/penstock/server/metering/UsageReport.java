@@ -1,0 +1,61 @@
+package io.penstock.server.metering;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.server.json.Nodes;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** One message of the usage stream. Times are milliseconds since the epoch. */
+record UsageReport(Boot boot, long sequence, long time, List<Line> lines) {
+    /**
+     * One run of a node's process.
+     *
+     * @param id a subject token that no other run has
+     */
+    record Boot(String node, String id, long started) {}
+
+    /**
+     * One account.
+     *
+     * @param since when its counters were zero
+     * @param from when they still had the values that were acknowledged last
+     */
+    record Line(String account, long since, long from, AccountUsage usage) {}
+
+    String subject() {
+        return "usage." + boot.id();
+    }
+
+    byte[] headers() {
+        return ("NATS/1.0\r\nNats-Msg-Id: " + boot.id() + "-" + sequence + "\r\n\r\n")
+                .getBytes(StandardCharsets.US_ASCII);
+    }
+
+    byte[] payload() {
+        ObjectNode report = Nodes.object()
+                .put("v", 1)
+                .put("node", boot.node())
+                .put("boot", boot.id())
+                .put("started", boot.started())
+                .put("seq", sequence)
+                .put("time", time);
+        ArrayNode accounts = report.putArray("accounts");
+        for (Line line : lines) {
+            AccountUsage usage = line.usage();
+            accounts.addObject()
+                    .put("account", line.account())
+                    .put("since", line.since())
+                    .put("from", line.from())
+                    .put("in_bytes", usage.inBytes())
+                    .put("in_msgs", usage.inMessages())
+                    .put("out_bytes", usage.outBytes())
+                    .put("out_msgs", usage.outMessages())
+                    .put("storage_byte_seconds", usage.storageByteSeconds())
+                    .put("connection_seconds", usage.connectionSeconds())
+                    .put("connections", usage.connections())
+                    .put("stored_bytes", usage.storedBytes());
+        }
+        return report.toString().getBytes(StandardCharsets.UTF_8);
+    }
+}
