@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 @QuarkusTest
 @QuarkusTestResource(TestingEnvironment.class)
 class OwnNodeTest extends NodeChecks {
-    private static final Path BUILT = Path.of("..", "..", "data-plane", "server", "target", "dist", "nats-server");
+    static final Path BUILT = Path.of("..", "..", "data-plane", "server", "target", "dist", "nats-server");
 
     @Override
     Optional<Path> executable() {

@@ -22,8 +22,13 @@ public final class TestingEnvironment implements QuarkusTestResourceLifecycleMan
 
     private static int nodePort;
     private static byte[] statementSecret;
+    private static byte[] billingSecret;
 
     private EmbeddedPostgres postgres;
+
+    static byte[] billingSecret() {
+        return billingSecret.clone();
+    }
 
     static Path bootstrapDir() {
         return folder.resolve("bootstrap");
@@ -56,6 +61,8 @@ public final class TestingEnvironment implements QuarkusTestResourceLifecycleMan
             nodePort = TestingNatsServer.freePort();
             statementSecret = new byte[32];
             new SecureRandom().nextBytes(statementSecret);
+            billingSecret = new byte[32];
+            new SecureRandom().nextBytes(billingSecret);
             postgres = EmbeddedPostgres.builder()
                     .setPGStartupWait(Duration.ofMinutes(2))
                     .setServerConfig("shared_buffers", "16MB")
@@ -69,6 +76,7 @@ public final class TestingEnvironment implements QuarkusTestResourceLifecycleMan
         config.put("quarkus.datasource.username", "postgres");
         config.put("quarkus.datasource.password", "postgres");
         config.put("penstock.statement.secret", Base64.getEncoder().encodeToString(statementSecret));
+        config.put("penstock.statement.billing-secret", Base64.getEncoder().encodeToString(billingSecret));
         config.put("penstock.keystore.dir", keystoreDir().toString());
         config.put("penstock.keystore.kek-file", kekFile().toString());
         config.put("penstock.bootstrap.dir", bootstrapDir().toString());

@@ -22,10 +22,13 @@ public interface ServiceConfig {
 
     Issue issue();
 
-    /** Signed statements of the control plane. */
+    /** Signed statements of the control plane and of billing. */
     interface Statement {
         /** Base64 of the 32-byte secret shared with the control plane. */
         String secret();
+
+        /** Base64 of the 32-byte secret shared with billing; without it billing gets no credential. */
+        Optional<String> billingSecret();
 
         /** The longest a statement may be valid. */
         @WithDefault("60s")

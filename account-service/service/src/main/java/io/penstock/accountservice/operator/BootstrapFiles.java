@@ -28,6 +28,10 @@ final class BootstrapFiles {
                             operator.systemAccountPublicKey,
                             operator.systemAccountPublicKey,
                             operator.systemAccountJwt));
+            // A file of its own, since nats-server does not know the block.
+            replace(dir.resolve("metering.conf"), """
+                    metering { account: "%s" }
+                    """.formatted(operator.meteringAccountPublicKey));
         } catch (IOException e) {
             throw new UncheckedIOException("the nodes' files cannot be written to " + dir, e);
         }

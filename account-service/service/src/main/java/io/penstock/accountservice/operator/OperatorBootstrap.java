@@ -25,7 +25,7 @@ import java.util.Map;
 import org.jboss.logging.Logger;
 
 /**
- * Makes the operator and the system account at the first start and writes the nodes' files at every start.
+ * Makes the operator, the system account and the metering account where they are missing, and writes the nodes' files at every start.
  *
  * <p>Keys come before the database row. A start that finds keys but no row takes the keys over: it was interrupted, or
  * the database was lost, and in both cases new keys would lock out every node.
@@ -62,30 +62,62 @@ public class OperatorBootstrap {
         OperatorEntity operator = QuarkusTransaction.requiringNew().call(() -> {
             OperatorEntity known =
                     entities.find(OperatorEntity.class, OperatorEntity.ID, LockModeType.PESSIMISTIC_WRITE);
-            return known == null ? create() : withCurrentRole(known);
+            return withMeteringAccount(known == null ? create() : withCurrentRole(known));
         });
         BootstrapFiles.write(config.bootstrap().dir(), operator);
     }
 
     /** Signs the system account again when its stored token gives this service other rights than this version needs. */
     private OperatorEntity withCurrentRole(OperatorEntity operator) {
-        AccountClaims stored;
-        try {
-            stored = JwtDecoder.decodeAccount(operator.systemAccountJwt);
-        } catch (InvalidTokenException e) {
-            throw new IllegalStateException("the stored token of the system account is damaged", e);
-        }
+        AccountClaims stored = decode(operator.systemAccountJwt, "system");
         SigningKey role = stored.signingKeys().getFirst();
         AccountClaims wanted = SystemAccount.claims(operator.systemAccountPublicKey, role.key());
         if (!permissions(role).equals(permissions(wanted.signingKeys().getFirst()))) {
-            // A node takes a token only if it is newer than the one it has.
-            long issuedAt = Math.max(
-                    clock.instant().getEpochSecond(), stored.registered().issuedAt() + 1);
+            long issuedAt = after(stored);
             operator.systemAccountJwt = operatorKeys.signAccount(wanted, issuedAt);
             audit.append(Statement.SELF, "system_account.updated", SystemAccount.OWNER, Map.of("issued_at", issuedAt));
             LOG.info("signed the system account again, with the rights that this version needs");
         }
         return operator;
+    }
+
+    /** Signs the metering account when it is new, or when its stored token gives billing other rights than this version. */
+    private OperatorEntity withMeteringAccount(OperatorEntity operator) {
+        AccountClaims wanted = MeteringAccount.claims(
+                ensure(MeteringAccount.IDENTITY, KeyType.ACCOUNT), ensure(MeteringAccount.BILLING_KEY, KeyType.ACCOUNT));
+        AccountClaims stored =
+                operator.meteringAccountJwt == null ? null : decode(operator.meteringAccountJwt, "metering");
+        if (stored == null || !hasSameRole(stored, wanted)) {
+            long issuedAt = stored == null ? clock.instant().getEpochSecond() : after(stored);
+            operator.meteringAccountPublicKey = wanted.subject();
+            operator.meteringAccountJwt = operatorKeys.signAccount(wanted, issuedAt);
+            audit.append(
+                    Statement.SELF,
+                    stored == null ? "metering_account.created" : "metering_account.updated",
+                    MeteringAccount.OWNER,
+                    Map.of("public_key", wanted.subject(), "issued_at", issuedAt));
+            LOG.infof("signed the metering account %s", wanted.subject());
+        }
+        return operator;
+    }
+
+    private static boolean hasSameRole(AccountClaims stored, AccountClaims wanted) {
+        SigningKey has = stored.signingKeys().getFirst();
+        SigningKey needs = wanted.signingKeys().getFirst();
+        return has.key().equals(needs.key()) && permissions(has).equals(permissions(needs));
+    }
+
+    /** A node takes a token only if it is newer than the one it has. */
+    private long after(AccountClaims stored) {
+        return Math.max(clock.instant().getEpochSecond(), stored.registered().issuedAt() + 1);
+    }
+
+    private static AccountClaims decode(String jwt, String account) {
+        try {
+            return JwtDecoder.decodeAccount(jwt);
+        } catch (InvalidTokenException e) {
+            throw new IllegalStateException("the stored token of the " + account + " account is damaged", e);
+        }
     }
 
     private static Permissions permissions(SigningKey key) {

@@ -13,29 +13,54 @@ import java.io.IOException;
 import java.time.Clock;
 import org.jboss.logging.Logger;
 import org.jboss.resteasy.reactive.server.ServerRequestFilter;
+import org.jboss.resteasy.reactive.server.SimpleResourceInfo;
 
-/** Lets only requests through that carry a valid statement of the control plane. */
+/** Lets only requests through that carry a valid statement of the one caller that the resource is for. */
 @ApplicationScoped
 class StatementFilter {
     private static final Logger LOG = Logger.getLogger(StatementFilter.class);
 
-    private final StatementVerifier verifier;
+    private final StatementVerifier controlPlane;
+
+    /** Null without billing's secret. */
+    private final StatementVerifier billing;
+
     private final CurrentStatement current;
     private final Clock clock;
 
     StatementFilter(ServiceConfig config, CurrentStatement current, Clock clock) {
         ServiceConfig.Statement settings = config.statement();
-        this.verifier = new StatementVerifier(
+        this.controlPlane = new StatementVerifier(
                 "control-plane",
                 StatementSecret.parse("penstock.statement.secret", settings.secret()),
                 settings.maxAge(),
                 settings.clockSkew());
+        this.billing = settings.billingSecret()
+                .map(secret -> new StatementVerifier(
+                        "billing",
+                        StatementSecret.parse("penstock.statement.billing-secret", secret),
+                        settings.maxAge(),
+                        settings.clockSkew()))
+                .orElse(null);
         this.current = current;
         this.clock = clock;
     }
 
+    /** Chosen by the matched resource, since one resource has many spellings of its path. */
+    StatementVerifier verifierOf(Class<?> resource) {
+        if (!resource.isAnnotationPresent(CalledByBilling.class)) {
+            return controlPlane;
+        }
+        if (billing == null) {
+            throw ProblemException.unavailable(
+                    "billing_not_configured", "penstock.statement.billing-secret is not set");
+        }
+        return billing;
+    }
+
     @ServerRequestFilter
-    void check(ContainerRequestContext context) throws IOException {
+    void check(ContainerRequestContext context, SimpleResourceInfo resource) throws IOException {
+        StatementVerifier verifier = verifierOf(resource.getResourceClass());
         byte[] body = context.hasEntity() ? context.getEntityStream().readAllBytes() : new byte[0];
         context.setEntityStream(new ByteArrayInputStream(body));
         String token = context.getHeaderString(StatementSigner.HEADER);

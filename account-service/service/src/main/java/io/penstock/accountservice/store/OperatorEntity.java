@@ -26,6 +26,12 @@ public class OperatorEntity {
     @Column(name = "system_account_jwt")
     public String systemAccountJwt;
 
+    @Column(name = "metering_account_public_key")
+    public String meteringAccountPublicKey;
+
+    @Column(name = "metering_account_jwt")
+    public String meteringAccountJwt;
+
     /** Which of the three signing keys signs now, from 1. */
     @Column(name = "active_signing_key")
     public int activeSigningKey;

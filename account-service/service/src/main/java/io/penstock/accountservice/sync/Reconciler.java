@@ -71,6 +71,7 @@ public class Reconciler {
         }
         connection.refreshNodes();
         guarded("comparing the system account", this::compareSystemAccount);
+        guarded("comparing the metering account", this::compareMeteringAccount);
         List<String> all = QuarkusTransaction.requiringNew().call(accounts::liveIds);
         List<String> unsynced = QuarkusTransaction.requiringNew().call(accounts::unsyncedIds);
         for (String accountId : all) {
@@ -92,6 +93,18 @@ public class Reconciler {
         if (held.isEmpty() || !held.stream().allMatch(operator.systemAccountJwt::equals)) {
             var _ = connection.push(operator.systemAccountJwt);
             connection.renewAuditSubscription();
+        }
+    }
+
+    private void compareMeteringAccount() {
+        OperatorEntity operator = QuarkusTransaction.requiringNew().call(operatorKeys::operator);
+        List<String> held = connection.lookup(operator.meteringAccountPublicKey);
+        if (held.size() < Math.max(1, connection.nodes())
+                || !held.stream().allMatch(operator.meteringAccountJwt::equals)) {
+            NodeClaims.Outcome outcome = connection.push(operator.meteringAccountJwt);
+            if (!outcome.complete()) {
+                LOG.warnf("the metering account did not reach every node: %s", outcome.errors());
+            }
         }
     }
 

@@ -1,0 +1,46 @@
+package io.penstock.accountservice.operator;
+
+import io.penstock.accountservice.custody.KeyRef;
+import io.penstock.claims.AccountClaims;
+import io.penstock.claims.AccountLimits;
+import io.penstock.claims.JetStreamClaimLimits;
+import io.penstock.claims.Permissions;
+import io.penstock.claims.SigningKey;
+import io.penstock.claims.UserLimits;
+import java.util.List;
+
+/**
+ * The account that holds the nodes' usage stream. It shares nothing with other accounts, and its one role lets billing
+ * consume the stream. Its keys belong to the owner {@code system}, an id that no tenant's account can have.
+ */
+public final class MeteringAccount {
+    public static final String OWNER = SystemAccount.OWNER;
+    public static final KeyRef BILLING_KEY = new KeyRef(OWNER, "metering-billing", 1);
+    static final KeyRef IDENTITY = new KeyRef(OWNER, "metering-identity", 1);
+
+    private static final List<String> BILLING_PUBLISHES = List.of(
+            "$JS.API.STREAM.INFO.USAGE",
+            "$JS.API.CONSUMER.CREATE.USAGE.billing",
+            "$JS.API.CONSUMER.CREATE.USAGE.billing.>",
+            "$JS.API.CONSUMER.DURABLE.CREATE.USAGE.billing",
+            "$JS.API.CONSUMER.INFO.USAGE.billing",
+            "$JS.API.CONSUMER.MSG.NEXT.USAGE.billing",
+            "$JS.ACK.USAGE.billing.>",
+            "$JS.ACK.*.*.USAGE.billing.>");
+
+    private MeteringAccount() {}
+
+    static AccountClaims claims(String publicKey, String billingKey) {
+        UserLimits billing = UserLimits.UNLIMITED.withPermissions(new Permissions(
+                new Permissions.Rules(BILLING_PUBLISHES, List.of()),
+                new Permissions.Rules(List.of("_INBOX.>"), List.of()),
+                null));
+        // The nodes bound the stream themselves.
+        JetStreamClaimLimits filesOnly = new JetStreamClaimLimits(0, -1, -1, -1, -1, -1, -1, false);
+        return AccountClaims.builder(publicKey, "METERING")
+                .limits(AccountLimits.UNLIMITED.withJetStream(filesOnly))
+                .signingKeys(List.of(new SigningKey(
+                        billingKey, new SigningKey.Scope("billing", billing, "Consumes the usage stream"))))
+                .build();
+    }
+}
