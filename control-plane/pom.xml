@@ -44,6 +44,10 @@
     </dependency>
     <dependency>
       <groupId>io.penstock</groupId>
+      <artifactId>penstock-statement</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.penstock</groupId>
       <artifactId>penstock-claims</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

@@ -10,6 +10,7 @@ import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.Public;
 import io.penstock.controlplane.web.Requires;
 import io.penstock.controlplane.web.Self;
+import io.penstock.controlplane.web.Staff;
 import io.quarkus.test.common.http.TestHTTPResource;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
@@ -109,9 +110,11 @@ class ContractTest extends ApiTest {
                 Requires requires = method.getAnnotation(Requires.class);
                 Self self = method.getAnnotation(Self.class);
                 boolean open = method.isAnnotationPresent(Public.class);
-                assertThat(List.of(requires != null, self != null, open))
-                        .as(id + " has one of @Requires, @Self and @Public")
+                boolean staff = method.isAnnotationPresent(Staff.class);
+                assertThat(List.of(requires != null, self != null, open, staff))
+                        .as(id + " has one of @Requires, @Self, @Public and @Staff")
                         .containsOnlyOnce(true);
+                assertThat(staff).as(id + " @Staff").isEqualTo(id.contains(" /v1/staff"));
                 if (NOT_IN_DOCUMENT.contains(id) || SIGN_IN.equals(id)) {
                     continue;
                 }
@@ -120,7 +123,8 @@ class ContractTest extends ApiTest {
                         .as(id + " x-permission")
                         .isEqualTo(requires == null ? "" : requires.value().code());
                 assertThat(operation.isPublic()).as(id + " public").isEqualTo(open);
-                assertThat(operation.needsSession()).as(id + " session only").isEqualTo(self != null && !self.tokens());
+                assertThat(operation.needsSession()).as(id + " session only").isEqualTo(staff || (self != null && !self.tokens()));
+                assertThat(operation.isStaff()).as(id + " x-staff").isEqualTo(staff);
             }
         }
     }

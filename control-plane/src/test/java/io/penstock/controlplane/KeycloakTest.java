@@ -28,6 +28,8 @@ import java.util.regex.Pattern;
 import org.eclipse.microprofile.config.ConfigProvider;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.keycloak.admin.client.Keycloak;
+import org.keycloak.admin.client.resource.RoleMappingResource;
 
 /** Sign-up, sign-in and sign-out with the real identity provider. */
 @Tag("e2e")
@@ -148,6 +150,31 @@ class KeycloakTest extends ApiTest {
             assertThat(browser.open("/v1/me").status()).isEqualTo(503);
         }
         assertThat(browser.open("/v1/me").status()).isEqualTo(200);
+    }
+
+    @Test
+    void realmRoleMakesStaffAndNoOrganisationIsSetUp() throws Exception {
+        String email = registered("staff");
+        RoleMappingResource roles = bean(Keycloak.class)
+                .realm("penstock")
+                .users()
+                .get(bean(UserDirectory.class).findByEmail(email).orElseThrow().id())
+                .roles();
+        roles.realmLevel()
+                .add(roles.realmLevel().listAvailable().stream()
+                        .filter(role -> "penstock-staff".equals(role.getName()))
+                        .toList());
+        Browser staff = new Browser(origin);
+        Browser tenant = new Browser(origin);
+
+        JsonNode me = staff.submit(staff.open("/auth/login?redirect=/v1/me"), email, PASSWORD)
+                .json();
+        tenant.submit(tenant.open("/auth/login?redirect=/v1/me"), registered("tenant"), PASSWORD);
+
+        assertThat(me.path("staff").asBoolean()).isTrue();
+        assertThat(me.at("/onboarding/bootstrap/steps")).isEmpty();
+        assertThat(staff.open("/v1/staff/audit").status()).isEqualTo(200);
+        assertThat(tenant.open("/v1/staff/audit").status()).isEqualTo(403);
     }
 
     @Test

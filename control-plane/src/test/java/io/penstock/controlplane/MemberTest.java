@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.penstock.controlplane.tenancy.Role;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
+import io.penstock.controlplane.testing.BillingSamples;
 import io.penstock.controlplane.testing.Contract;
 import io.penstock.controlplane.testing.Contract.Operation;
 import io.penstock.controlplane.testing.PostgresResource;
@@ -40,11 +41,12 @@ class MemberTest extends ApiTest {
 
     @Test
     void everyOperationAsksForItsPermissionFromEveryRole() {
-        Map<String, String> ids = Map.of(
+        Map<String, String> ids = new HashMap<>(Map.of(
                 "org", tenant.org(),
                 "project", tenant.project(),
                 "account", tenant.account(),
-                "group", tenant.group());
+                "group", tenant.group()));
+        ids.putAll(BillingSamples.IDS);
         List<Operation> operations = new Contract()
                 .operations().stream()
                         .filter(one -> !one.permission().isEmpty())

@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
+import io.penstock.controlplane.testing.BillingSamples;
 import io.penstock.controlplane.testing.Contract;
 import io.penstock.controlplane.testing.Contract.Operation;
 import io.penstock.controlplane.testing.OddInputs;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.ResourceSeeds;
 import io.penstock.controlplane.testing.Tenant;
+import io.penstock.controlplane.testing.TestingBilling;
 import io.penstock.controlplane.testing.TestingBroker;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
@@ -22,10 +24,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What holds for every operation of the document, asked of every operation. */
+/** What holds for every operation of the document, asked of every operation. {@link StaffTest} has those of staff. */
 @QuarkusTest
 @TestProfile(QuickProfile.class)
 class OperationMatrixTest extends ApiTest {
@@ -35,20 +38,22 @@ class OperationMatrixTest extends ApiTest {
             Set.of("restoreAccount", "restoreStream", "restoreKvBucket", "restoreObjectBucket");
 
     /** Fields of bodies that hold ids. A new one needs a row here. */
-    private static final Map<String, Set<String>> FOREIGN_IDS = Map.of(
-            "createUser", Set.of("signing_key_group_id"),
-            "createShare", Set.of("target_account_id"),
-            "createImport", Set.of("remote_account_id", "share_id"),
-            "createCredential", Set.of("signing_key_group_id"),
-            "createInvitation", Set.of("project_id"),
-            "createRoleAssignment", Set.of("principal_id", "project_id"),
-            "createServiceAccount", Set.of("project_id"),
-            "createServiceAccountToken", Set.of("project_ids"),
-            "createPersonalToken", Set.of("organization_id", "project_ids"),
-            "updateToken", Set.of("project_ids"));
+    private static final Map<String, Set<String>> FOREIGN_IDS = Map.ofEntries(
+            Map.entry("createUser", Set.of("signing_key_group_id")),
+            Map.entry("createShare", Set.of("target_account_id")),
+            Map.entry("createImport", Set.of("remote_account_id", "share_id")),
+            Map.entry("createCredential", Set.of("signing_key_group_id")),
+            Map.entry("createInvitation", Set.of("project_id")),
+            Map.entry("createRoleAssignment", Set.of("principal_id", "project_id")),
+            Map.entry("createServiceAccount", Set.of("project_id")),
+            Map.entry("createServiceAccountToken", Set.of("project_ids")),
+            Map.entry("createPersonalToken", Set.of("organization_id", "project_ids")),
+            Map.entry("updateToken", Set.of("project_ids")),
+            Map.entry("createBudget", Set.of("project_id")),
+            Map.entry("putBudget", Set.of("project_id")));
 
     private final List<Operation> operations =
-            new Contract().operations().stream().filter(one -> !one.isPublic()).toList();
+            new Contract().operations().stream().filter(one -> !one.isPublic() && !one.isStaff()).toList();
 
     private Tenant tenant;
     private Map<String, String> ids;
@@ -57,6 +62,12 @@ class OperationMatrixTest extends ApiTest {
     void prepare() {
         tenant = Tenant.signedUp(base, "matrix");
         ids = seeded(tenant);
+        BillingSamples.install(bean(TestingBilling.class));
+    }
+
+    @AfterEach
+    void reset() {
+        bean(TestingBilling.class).reset();
     }
 
     @Test
@@ -77,7 +88,7 @@ class OperationMatrixTest extends ApiTest {
                     .fieldNames()
                     .forEachRemaining(out::add);
         }
-        out.removeIf(field -> !field.matches(".*_ids?"));
+        out.removeIf(field -> !field.matches(".*_ids?") || "tax_id".equals(field));
         return out;
     }
 
@@ -270,6 +281,16 @@ class OperationMatrixTest extends ApiTest {
     }
 
     @Test
+    void staffGet404FromEveryRouteOfATenant() {
+        ApiClient staff = new ApiClient(base).signInAsStaff(UUID.randomUUID().toString(), "matrix@staff.test");
+        assertThat(operations.stream().filter(one -> one.path().contains("{"))).allSatisfy(operation -> {
+            Answer answer =
+                    staff.call(operation.method(), path(operation, ids), body(operation, ids), withEtag(headers()));
+            assertThat(answer.status()).as(operation.id()).isEqualTo(404);
+        });
+    }
+
+    @Test
     void idsOfTheOtherTenantInBodiesAndCursorsAreRefused() {
         Tenant other = Tenant.signedUp(base, "bodies");
         String users = other.accountPath() + "/users";
@@ -324,6 +345,7 @@ class OperationMatrixTest extends ApiTest {
                 "stream", "S",
                 "consumer", "C",
                 "seq", "1"));
+        out.putAll(BillingSamples.IDS);
         seedAccess(owner, out);
         ResourceSeeds.add(owner, bean(TestingBroker.class), out);
         return out;
@@ -363,7 +385,7 @@ class OperationMatrixTest extends ApiTest {
             out = out.replace("{" + id.getKey() + "}", id.getValue());
         }
         assertThat(out).as("seed what " + operation.id() + " needs").doesNotContain("{");
-        return "checkPermission".equals(operation.id()) ? out + "?permission=streams:read" : out;
+        return "checkPermission".equals(operation.id()) ? out + "?permission=streams:read" : out + BillingSamples.query(operation);
     }
 
     private static Map<String, Object> body(Operation operation, Map<String, String> ids) {
@@ -385,6 +407,7 @@ class OperationMatrixTest extends ApiTest {
             case "deleteMe" -> Map.of("email", "nobody@members.test");
             case "acceptInvitation" -> Map.of("token", "a".repeat(43));
             case "createStream" -> Map.of("name", name, "subjects", List.of(name + ".>"));
+            case "createBudget", "putBudget", "putSubscription" -> BillingSamples.body(operation);
             case "createConsumer" -> Map.of("name", name);
             default -> ResourceSeeds.body(operation.id(), name, ids);
         };

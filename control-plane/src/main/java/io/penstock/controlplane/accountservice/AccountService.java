@@ -135,4 +135,7 @@ public interface AccountService {
     List<ClientChange> clientChanges(Reason why);
 
     void acknowledgeClientChanges(Reason why, List<String> ids);
+
+    /** The capacity and use of each node that answers. */
+    List<JsonNode> nodes(Reason why);
 }

@@ -12,6 +12,7 @@ import io.penstock.controlplane.accountservice.AccountService.LedgerEntry;
 import io.penstock.controlplane.accountservice.AccountService.ManagementCredential;
 import io.penstock.controlplane.accountservice.AccountService.Reason;
 import io.penstock.controlplane.web.ProblemException;
+import io.penstock.statement.StatementSecret;
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -46,7 +47,7 @@ public class HttpAccountService implements AccountService {
 
     @PostConstruct
     void connect() {
-        http = new SignedHttp(new SignedRequests(url, secret, clock), json);
+        http = new SignedHttp(new SignedRequests(url, StatementSecret.parse("penstock.statement.secret", secret), clock), json);
     }
 
     @Override
@@ -234,6 +235,11 @@ public class HttpAccountService implements AccountService {
     @Override
     public void acknowledgeClientChanges(Reason why, List<String> ids) {
         http.call(why, "POST", "/client-changes/actions/acknowledge", json.valueToTree(Map.of("ids", ids)));
+    }
+
+    @Override
+    public List<JsonNode> nodes(Reason why) {
+        return http.call(why, "GET", "/nodes", null).path("nodes").valueStream().toList();
     }
 
     private static AccountStatus status(JsonNode answer) {

@@ -1,8 +1,10 @@
 package io.penstock.controlplane.accountservice;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.ProblemException;
+import io.penstock.statement.Statement;
+import io.penstock.statement.StatementSecret;
+import io.penstock.statement.StatementSigner;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -11,7 +13,6 @@ import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Base64;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -28,13 +29,12 @@ public final class SignedRequests {
             .connectTimeout(CONNECT)
             .build();
     private final URI url;
-    private final Statements statements;
+    private final StatementSigner signer;
     private final Clock clock;
 
-    /** {@code secret} is 32 bytes in base64. */
-    public SignedRequests(URI url, String secret, Clock clock) {
+    public SignedRequests(URI url, StatementSecret secret, Clock clock) {
         this.url = url;
-        this.statements = new Statements(Base64.getDecoder().decode(secret.trim()), new ObjectMapper());
+        this.signer = new StatementSigner("control-plane", secret);
         this.clock = clock;
     }
 
@@ -52,9 +52,10 @@ public final class SignedRequests {
             throws IOException {
         URI uri = url.resolve(BASE + target);
         byte[] signed = body == null ? new byte[0] : body;
+        Statement statement = new Statement(why.principal(), why.action(), why.requestId());
         HttpRequest.Builder request = HttpRequest.newBuilder(uri)
                 .header("X-Request-Id", why.requestId())
-                .header("Penstock-Statement", statements.sign(why, method, uri.getRawPath(), signed, clock.instant()));
+                .header(StatementSigner.HEADER, signer.sign(statement, method, uri.getRawPath(), signed, clock.instant()));
         headers.forEach(request::header);
         if (body == null) {
             request.method(method, HttpRequest.BodyPublishers.noBody());

@@ -71,6 +71,23 @@ public class Audit {
         append(event);
     }
 
+    /** A change by staff. The tenant learns neither who made it nor from where; the staff audit log has the request id too. */
+    public void byStaff(Scope scope, String action, String resource, Map<String, ?> details) {
+        AuditEntity event = new AuditEntity();
+        event.id = ids.next("evt");
+        event.orgId = scope.orgId();
+        event.time = clock.instant();
+        event.actorKind = "system";
+        event.actorId = "staff";
+        event.actorName = "Penstock staff";
+        event.requestId = request.requestId();
+        event.action = action;
+        event.resource = resource;
+        event.result = "success";
+        event.details = write(details);
+        append(event);
+    }
+
     /** A NATS client: the public key and name of its credential, its address, and what it calls itself. The last two may be null. */
     public record Client(String publicKey, String name, String ip, String program) {}
 

@@ -1,6 +1,8 @@
 package io.penstock.controlplane.billing;
 
 import io.penstock.controlplane.accountservice.SignedRequests;
+import io.penstock.statement.StatementSecret;
+import io.quarkus.runtime.Startup;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.io.IOException;
@@ -9,7 +11,6 @@ import java.net.URLEncoder;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
-import java.util.Base64;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -21,10 +22,11 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.jboss.logging.Logger;
 
 /** Billing over HTTP, with signed statements and a bounded number of calls at a time. */
+@Startup
 @ApplicationScoped
 public class HttpBilling implements Billing {
     private static final Logger LOG = Logger.getLogger(HttpBilling.class);
-    private static final int SECRET_BYTES = 32;
+    private static final String SECRET = "penstock.billing.secret";
 
     private final Optional<SignedRequests> requests;
     private final CallLimits limits = new CallLimits();
@@ -34,23 +36,9 @@ public class HttpBilling implements Billing {
     @Inject
     HttpBilling(
             @ConfigProperty(name = "penstock.billing.url") Optional<URI> url,
-            @ConfigProperty(name = "penstock.billing.secret") Optional<String> secret,
+            @ConfigProperty(name = SECRET) Optional<String> secret,
             Clock clock) {
-        requests = url.map(address -> new SignedRequests(address, checked(secret.orElse("")), clock));
-    }
-
-    private static String checked(String secret) {
-        String rule = "penstock.billing.secret must be 32 bytes in base64, the same as billing's penstock.statement.secret";
-        int length;
-        try {
-            length = Base64.getDecoder().decode(secret.trim()).length;
-        } catch (IllegalArgumentException notBase64) {
-            throw new IllegalArgumentException(rule, notBase64);
-        }
-        if (length != SECRET_BYTES) {
-            throw new IllegalArgumentException(rule + "; it has " + length);
-        }
-        return secret;
+        requests = url.map(address -> new SignedRequests(address, StatementSecret.parse(SECRET, secret.orElse("")), clock));
     }
 
     @Override

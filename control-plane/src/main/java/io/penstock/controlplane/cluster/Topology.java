@@ -134,15 +134,16 @@ public final class Topology {
     private static NodeView view(String name, Tally tally, Optional<Node> node) {
         return new NodeView(
                 name,
-                node.flatMap(Topology::zone).orElse(null),
+                node.map(Node::tags).flatMap(Topology::zone).orElse(null),
                 node.map(Node::version).filter(version -> !version.isEmpty()).orElse(null),
                 tally.state.word(),
                 tally.leaders,
                 tally.replicas);
     }
 
-    private static Optional<String> zone(Node node) {
-        return node.tags().stream()
+    /** The zone that a node's tags name. */
+    public static Optional<String> zone(List<String> tags) {
+        return tags.stream()
                 .filter(tag -> tag.startsWith(ZONE_TAG))
                 .map(tag -> tag.substring(ZONE_TAG.length()))
                 .findFirst();

@@ -50,7 +50,9 @@ public class AuthResource {
     public Response login(@QueryParam("redirect") String redirect) {
         Principal who = request.principal();
         users.signedIn(who);
-        bootstraps.start(who);
+        if (!identities.current().staff()) {
+            bootstraps.start(who);
+        }
         return Response.seeOther(URI.create(ownPath(redirect))).build();
     }
 

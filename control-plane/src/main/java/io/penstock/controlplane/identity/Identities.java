@@ -9,7 +9,9 @@ import io.quarkus.security.identity.CurrentIdentityAssociation;
 import io.quarkus.security.identity.SecurityIdentity;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import jakarta.json.JsonString;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Optional;
 import org.eclipse.microprofile.jwt.JsonWebToken;
 import org.jboss.logging.Logger;
@@ -18,6 +20,10 @@ import org.jboss.logging.Logger;
 @ApplicationScoped
 public class Identities {
     private static final Logger LOG = Logger.getLogger(Identities.class);
+    /** The ID token's claim that holds the person's realm roles. */
+    private static final String ROLES = "penstock_roles";
+
+    private static final String STAFF_ROLE = "penstock-staff";
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
     @Inject
@@ -27,7 +33,7 @@ public class Identities {
     Users users;
 
     /** A person and the identity provider's id of the session, which stays the same when tokens are refreshed. */
-    public record Session(Principal principal, String sid) {}
+    public record Session(Principal principal, String sid, boolean staff) {}
 
     /** The session, or 401. */
     public Session current() {
@@ -55,21 +61,29 @@ public class Identities {
             String email = token.getClaim("email");
             String name = token.getClaim("name");
             String sid = token.getClaim("sid");
-            return session(token.getSubject(), email, name, sid);
+            return session(token.getSubject(), email, name, sid, token.getClaim(ROLES));
         }
         return session(
                 identity.getAttribute("sub"),
                 identity.getAttribute("email"),
                 identity.getAttribute("name"),
-                identity.getAttribute("sid"));
+                identity.getAttribute("sid"),
+                identity.getAttribute(ROLES));
     }
 
-    private Session session(String sub, String email, String name, String sid) {
+    private Session session(String sub, String email, String name, String sid, Object roles) {
         if (sub == null || email == null) {
             throw unauthenticated();
         }
         String shown = name == null || name.isBlank() ? email : name;
-        return new Session(users.principal(sub, email, shown), sid == null ? "" : sid);
+        return new Session(users.principal(sub, email, shown), sid == null ? "" : sid, isStaff(roles));
+    }
+
+    private static boolean isStaff(Object roles) {
+        return roles instanceof Collection<?> all
+                && all.stream()
+                        .map(role -> role instanceof JsonString text ? text.getString() : role)
+                        .anyMatch(STAFF_ROLE::equals);
     }
 
     private static ProblemException unauthenticated() {

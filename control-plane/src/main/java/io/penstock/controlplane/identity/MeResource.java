@@ -59,7 +59,11 @@ public class MeResource {
 
     /** The answer. */
     public record Me(
-            MeUser user, List<Organizations.Membership> organizations, String csrfToken, MeOnboarding onboarding) {}
+            MeUser user,
+            List<Organizations.Membership> organizations,
+            String csrfToken,
+            MeOnboarding onboarding,
+            boolean staff) {}
 
     /** The confirmation. */
     public record MeDelete(
@@ -71,11 +75,17 @@ public class MeResource {
     public Me me() {
         Identities.Session session = identities.current();
         var who = session.principal();
+        List<Organizations.Membership> memberships = organizations.memberships(who);
+        // Looking at the set-up would start one, and staff get no organisation by signing in.
+        BootstrapView setUp = session.staff() && memberships.isEmpty()
+                ? new BootstrapView("ready", List.of(), null, null, null, null)
+                : bootstraps.view(who);
         return new Me(
                 new MeUser(who.userId(), who.email(), who.name()),
-                organizations.memberships(who),
+                memberships,
                 csrf.token(session),
-                new MeOnboarding(bootstraps.view(who)));
+                new MeOnboarding(setUp),
+                session.staff());
     }
 
     /** Ends the person and this session. `email` is the own one, so that nobody does it by a slip. */

@@ -126,6 +126,14 @@ public class Tenancy {
         return transaction("", "", "", "on", work);
     }
 
+    /** Opens the staff audit log, nothing else. */
+    public <T> T staff(Supplier<T> work) {
+        return transaction("", "", "", "", () -> {
+            set("app.staff", "on");
+            return work.get();
+        });
+    }
+
     private <T> T transaction(String orgId, String userId, String sub, String worker, Supplier<T> work) {
         for (int attempt = 1; ; attempt++) {
             try {

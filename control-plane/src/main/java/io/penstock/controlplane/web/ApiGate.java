@@ -22,7 +22,7 @@ import org.jboss.resteasy.reactive.server.SimpleResourceInfo;
 
 /**
  * What every call passes, in this order: who it is (a session with this site's origin and form token, or an API token), the rate limit,
- * the permission. Denies by default: an operation without {@link Public}, {@link Self} or {@link Requires} is refused.
+ * the permission. Denies by default: an operation without {@link Public}, {@link Self}, {@link Staff} or {@link Requires} is refused.
  */
 public class ApiGate {
     private static final Set<String> SAFE = Set.of("GET", "HEAD", "OPTIONS");
@@ -57,23 +57,37 @@ public class ApiGate {
     public void pass(ContainerRequestContext context, SimpleResourceInfo resource, RoutingContext routing) {
         Method operation = operation(resource);
         boolean changes = !SAFE.contains(request.method());
-        if (operation.isAnnotationPresent(Public.class)) {
-            if (changes) {
+        Public open = operation.getAnnotation(Public.class);
+        if (open != null) {
+            boolean formPost = changes && !open.webhook();
+            if (formPost) {
                 requireOwnOrigin();
             }
-            limits.anonymous(request.ip(), changes);
+            limits.anonymous(request.ip(), formPost);
             RequestBounds.readChunkedBody(context, routing);
             return;
         }
         String authorization = request.header("Authorization");
-        Principal who = authorization == null ? session(changes) : token(authorization, routing);
+        Identities.Session session = authorization == null ? session(changes) : null;
+        Principal who = session == null ? token(authorization, routing) : session.principal();
         request.principal(who);
         limits.principal(who, RateLimits.Kind.of(request.method(), request.path()), routing);
-        authorize(operation, who);
+        if (operation.isAnnotationPresent(Staff.class)) {
+            requireStaff(session);
+        } else {
+            authorize(operation, who);
+        }
         RequestBounds.readChunkedBody(context, routing);
     }
 
-    private Principal session(boolean changes) {
+    /** {@code session} is null for an API token, which is never staff. */
+    private static void requireStaff(Identities.Session session) {
+        if (session == null || !session.staff()) {
+            throw ProblemException.of(ErrorCode.PERMISSION_DENIED, "This is for staff, signed in with a session.");
+        }
+    }
+
+    private Identities.Session session(boolean changes) {
         if (changes) {
             requireOwnOrigin();
         }
@@ -81,7 +95,7 @@ public class ApiGate {
         if (changes) {
             requireFormToken(session);
         }
-        return session.principal();
+        return session;
     }
 
     /** A cookie beside a token would leave open who acts, so both together are refused. */

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.web;
 
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.exc.InputCoercionException;
 import com.fasterxml.jackson.core.exc.StreamConstraintsException;
@@ -42,10 +43,7 @@ public class Bodies {
             if (mapping.getCause() instanceof StreamConstraintsException bound) {
                 throw syntax(bound);
             }
-            String reason = mapping.getCause() instanceof InputCoercionException range
-                    ? "the number does not fit " + (range.getTargetType() == int.class ? 32 : 64) + " bits"
-                    : "the value has the wrong type";
-            throw ProblemException.invalidField(ErrorCode.INVALID_REQUEST, field(mapping), "type", reason);
+            throw ProblemException.invalidField(ErrorCode.INVALID_REQUEST, field(mapping), "type", reason(mapping));
         } catch (IOException syntax) {
             throw syntax(syntax);
         }
@@ -54,6 +52,28 @@ public class Bodies {
         }
         validate(value);
         return value;
+    }
+
+    /** For a deserializer whose refusal has a reason that the caller should read. */
+    public static JsonMappingException wrongType(JsonParser parser, String reason) {
+        return new ExplainedType(parser, reason);
+    }
+
+    private static final class ExplainedType extends JsonMappingException {
+        private static final long serialVersionUID = 1;
+
+        ExplainedType(JsonParser parser, String reason) {
+            super(parser, reason);
+        }
+    }
+
+    private static String reason(JsonMappingException mapping) {
+        if (mapping instanceof ExplainedType) {
+            return mapping.getOriginalMessage();
+        }
+        return mapping.getCause() instanceof InputCoercionException range
+                ? "the number does not fit " + (range.getTargetType() == int.class ? 32 : 64) + " bits"
+                : "the value has the wrong type";
     }
 
     /** An object of any fields: the caller checks them. */

@@ -58,6 +58,10 @@ public final class ProblemException extends RuntimeException {
         return new ProblemException(code, getMessage(), more, invalid, headers);
     }
 
+    public ProblemException withInvalid(List<InvalidParameter> fields) {
+        return new ProblemException(code, getMessage(), params, List.copyOf(fields), headers);
+    }
+
     public ProblemException header(String name, String value) {
         Map<String, String> more = new LinkedHashMap<>(headers);
         more.put(name, value);

@@ -8,4 +8,7 @@ import java.lang.annotation.Target;
 /** Marks the few operations that need neither session nor token. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
-public @interface Public {}
+public @interface Public {
+    /** True for a call from another server that signs its body: it has no Origin, and is counted like a read. */
+    boolean webhook() default false;
+}

@@ -2,6 +2,7 @@ package io.penstock.controlplane.testing;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.TextNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -50,6 +51,18 @@ public final class ApiClient {
         session.put(TestingIdentity.HEADER, sub + "|" + email + "|sid-" + sub);
         session.put("X-CSRF-Token", get("/v1/me").text("csrf_token"));
         return this;
+    }
+
+    /** As {@link #signIn}, for a person who has the staff role from the start. */
+    public ApiClient signInAsStaff(String sub, String email) {
+        session.put(TestingIdentity.HEADER, sub + "|" + email + "|sid-" + sub);
+        becomeStaff();
+        session.put("X-CSRF-Token", get("/v1/me").text("csrf_token"));
+        return this;
+    }
+
+    public void becomeStaff() {
+        session.merge(TestingIdentity.HEADER, "|penstock-staff", String::concat);
     }
 
     /** A program with an API token: no session, no origin, no form token. */
@@ -111,7 +124,9 @@ public final class ApiClient {
         all.forEach(request::header);
         try {
             HttpResponse<String> raw = HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
-            JsonNode parsed = raw.body().isEmpty() ? null : JSON.readTree(raw.body());
+            boolean file = raw.headers().firstValue("Content-Disposition").isPresent();
+            JsonNode parsed =
+                    raw.body().isEmpty() ? null : file ? TextNode.valueOf(raw.body()) : JSON.readTree(raw.body());
             return new Answer(raw.statusCode(), parsed, raw);
         } catch (IOException failed) {
             throw new UncheckedIOException(method + " " + path, failed);

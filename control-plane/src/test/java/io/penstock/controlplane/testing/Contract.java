@@ -50,6 +50,10 @@ public final class Contract {
             return definition.path("security").size() == 1;
         }
 
+        public boolean isStaff() {
+            return definition.path("x-staff").asBoolean();
+        }
+
         /** What it asks for, or an empty text. */
         public String permission() {
             return definition.path("x-permission").asText();
@@ -106,7 +110,7 @@ public final class Contract {
         return document.path("components").path("schemas").path(name);
     }
 
-    private JsonNode resolve(JsonNode node) {
+    JsonNode resolve(JsonNode node) {
         return node.has("$ref") ? document.at(node.get("$ref").asText().substring(1)) : node;
     }
 

@@ -1,5 +1,8 @@
 package io.penstock.controlplane.testing;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.accountservice.AccountService;
 import io.penstock.controlplane.accountservice.AccountService.AccountSpec;
 import io.penstock.controlplane.accountservice.AccountService.AccountStatus;
@@ -44,6 +47,15 @@ public class TestingAccountService implements AccountService {
     /** From now on nothing answers, or everything does again. */
     public void down(boolean value) {
         down = value;
+    }
+
+    @Override
+    public List<JsonNode> nodes(Reason why) {
+        ObjectNode node = JsonNodeFactory.instance.objectNode().put("name", "node-a");
+        node.putArray("tags").add("az:a");
+        node.put("storage_bytes", 1000).put("storage_reserved_bytes", 400).put("storage_used_bytes", 100);
+        node.put("memory_bytes", -1).put("memory_reserved_bytes", 0).put("memory_used_bytes", 0);
+        return List.of(node.put("connections", 3));
     }
 
     public List<String> revoked() {

@@ -9,8 +9,9 @@ import io.smallrye.mutiny.Uni;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.inject.Alternative;
+import java.util.List;
 
-/** Takes the session from a header: `sub|email|sid`. */
+/** Takes the session from a header: `sub|email|sid`, then any realm roles in the same way. */
 @Alternative
 @ApplicationScoped
 public class TestingIdentity implements HttpAuthenticationMechanism {
@@ -29,6 +30,7 @@ public class TestingIdentity implements HttpAuthenticationMechanism {
                         .addAttribute("sub", parts[0])
                         .addAttribute("email", parts[1])
                         .addAttribute("sid", parts[2])
+                        .addAttribute("penstock_roles", List.of(parts).subList(3, parts.length))
                         .build());
     }
 

@@ -1,0 +1,88 @@
+package io.penstock.controlplane.staff;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.billingapi.Forwarding;
+import io.penstock.controlplane.billingapi.Query;
+import io.penstock.controlplane.web.Paging;
+import io.penstock.controlplane.web.Staff;
+import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.Produces;
+import jakarta.ws.rs.core.Context;
+import jakarta.ws.rs.core.Response;
+import jakarta.ws.rs.core.UriInfo;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+
+/** What staff may know of the installation as a whole. */
+@Path("/v1/staff")
+@Produces("application/json")
+@RunOnVirtualThread
+public class StaffResource {
+    private final Forwarding forwarding;
+    private final StaffAudit audit;
+    private final NodeCapacities nodes;
+    private final Paging paging;
+
+    StaffResource(Forwarding forwarding, StaffAudit audit, NodeCapacities nodes, Paging paging) {
+        this.forwarding = forwarding;
+        this.audit = audit;
+        this.nodes = nodes;
+        this.paging = paging;
+    }
+
+    /** A change by staff. */
+    public record StaffAuditEvent(
+            String id, Instant time, String actor, String action, String orgId, String result, JsonNode details) {}
+
+    /** One node. Sizes are in bytes; -1 means no limit. */
+    public record NodeCapacity(
+            String name,
+            String zone,
+            long storageBytes,
+            long storageReservedBytes,
+            long storageUsedBytes,
+            long memoryBytes,
+            long memoryReservedBytes,
+            long memoryUsedBytes,
+            long connections) {}
+
+    /** What the nodes have, and what tenants have handed out. */
+    public record Capacity(List<NodeCapacity> nodes, JsonNode allocated, long unlimitedTenants) {}
+
+    @GET
+    @Staff
+    @Path("/plans")
+    public Response plans(@Context UriInfo uri) {
+        return forwarding.read("/staff/plans", new Query(uri).currency("currency").values());
+    }
+
+    @GET
+    @Staff
+    @Path("/reconciliation")
+    public Response reconciliation() {
+        return forwarding.read("/staff/reconciliation", Map.of());
+    }
+
+    @GET
+    @Staff
+    @Path("/capacity")
+    public Capacity capacity() {
+        JsonNode allocation = forwarding.readJson("/staff/allocation");
+        return new Capacity(
+                nodes.read(),
+                allocation.required("allocated"),
+                allocation.required("unlimited_tenants").asLong());
+    }
+
+    @GET
+    @Staff
+    @Path("/audit")
+    public Paging.Page<StaffAuditEvent> audit(@Context UriInfo uri) {
+        String org = new Query(uri).id("org_id").paged().values().getOrDefault("org_id", "");
+        Paging.Window window = paging.window(uri);
+        return paging.page(window, audit.read(org, window), StaffAuditEvent::id, event -> event);
+    }
+}
