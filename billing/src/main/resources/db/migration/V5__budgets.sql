@@ -10,8 +10,7 @@ create table budget (
   recipients      text[] not null,
   created_at      timestamptz not null,
   version         bigint not null,
-  idempotency_key text,
-  request_digest  text,
+  request_key     text,
   -- The state of `period`.
   period          text not null,
   fired           integer[] not null,
@@ -21,23 +20,23 @@ create table budget (
   armed_spent     bigint not null,
   armed_traffic   bigint not null,
   settle_at       timestamptz,
-  unique (org_id, idempotency_key)
+  unique (org_id, request_key)
 );
 call tenant_table('budget');
 
 -- One row for each organisation: its capped allowance, and when its budgets and allowance need evaluating.
 create table budget_watch (
   org_id           text primary key references customer,
-  allowance_used   boolean not null default false,
-  default_created  boolean not null default false,
-  -- Evaluate at `due_at`; or from `quiet_until` on, if usage_org has passed `seen_revision` or `egress_mark`.
-  due_at           timestamptz not null,
+  allowance_used   boolean not null,
+  default_budget   text,
+  -- Evaluate at `due_at`; or from `quiet_until` on, if usage_org has passed both `seen_revision` and `egress_mark`.
+  due_at           timestamptz,
   quiet_until      timestamptz not null,
-  seen_revision    bigint,
+  seen_revision    bigint not null,
   egress_mark      numeric,
-  enforcing        boolean not null default false,
+  enforcing        boolean not null,
   -- Overshoot credited in `credited_period`.
   credited_period  text,
-  credited         bigint not null default 0
+  credited         bigint not null
 ) with (fillfactor = 70);
 call tenant_table('budget_watch');

@@ -1,0 +1,101 @@
+package io.penstock.billing.budget;
+
+import io.penstock.billing.mail.Notices;
+import io.penstock.billing.money.BillingPeriod;
+import io.penstock.billing.money.Money;
+import io.penstock.billing.store.Ids;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.math.BigDecimal;
+
+/** The mails about budgets and the capped allowance. */
+@ApplicationScoped
+class BudgetMail {
+    private final Notices notices;
+
+    BudgetMail(Notices notices) {
+        this.notices = notices;
+    }
+
+    void thresholdReached(Budget budget, int percent, long spent) {
+        send(budget, "has reached " + percent + " %", status(budget, spent) + outlook(budget));
+    }
+
+    void forecastExceeds(Budget budget, long spent, long expected) {
+        send(
+                budget,
+                "is forecast to be exceeded",
+                status(budget, spent) + " At the rate of the last days the month will cost "
+                        + Money.format(expected, budget.currency) + "." + outlook(budget));
+    }
+
+    void enforced(Budget budget, long spent) {
+        send(
+                budget,
+                "is spent and now enforced",
+                status(budget, spent) + " From now on " + effect(budget) + ". No data is deleted.\n\n"
+                        + "This ends when you raise or delete the budget, or when the next month starts. "
+                        + "You can also lift it for 24 hours.");
+    }
+
+    void allowanceNearlyUsed(String orgId, BillingPeriod period, int percent, BigDecimal gigabytes) {
+        allowance(
+                orgId,
+                period,
+                percent,
+                gigabytes,
+                "When all of it is used, publishing stops until the next month or until you upgrade.");
+    }
+
+    void allowanceUsed(String orgId, BillingPeriod period, BigDecimal gigabytes) {
+        allowance(
+                orgId,
+                period,
+                100,
+                gigabytes,
+                "Publishing is stopped until the next month or until you upgrade. "
+                        + "Stored messages are kept and can still be read.");
+    }
+
+    private void allowance(String orgId, BillingPeriod period, int percent, BigDecimal gigabytes, String consequence) {
+        String size = gigabytes.stripTrailingZeros().toPlainString();
+        notices.send(
+                orgId,
+                "allowance:" + period + ":" + size + ":" + percent,
+                "You have used " + percent + " % of this month's egress",
+                "Your organisation has used " + percent + " % of the " + size + " GB of egress that its plan includes for "
+                        + period + ". " + consequence + "\n\nPlans: "
+                        + notices.link("/orgs/" + orgId + "/billing/plan") + "\n");
+    }
+
+    /** The budget's own state keeps a mail from being repeated, so each gets a new key. */
+    private void send(Budget budget, String what, String text) {
+        notices.sendOptional(
+                budget.orgId,
+                Ids.next("budget"),
+                "Budget \"" + budget.name + "\" " + what,
+                text + "\n\nBudgets: " + notices.link("/orgs/" + budget.orgId + "/billing/budgets") + "\n",
+                budget.recipients);
+    }
+
+    private static String status(Budget budget, long spent) {
+        return "Of the budget of " + Money.format(budget.amount, budget.currency) + " for " + budget.period + ", "
+                + Money.format(spent, budget.currency) + " is spent, before tax.";
+    }
+
+    private static String outlook(Budget budget) {
+        if (budget.action == Action.ALERT) {
+            return " This budget only sends mails.";
+        }
+        return " While it is spent and not lifted, " + effect(budget) + ".";
+    }
+
+    private static String effect(Budget budget) {
+        String where = budget.projectId == null ? " in all your accounts" : " in the project's accounts";
+        return switch (budget.action) {
+            case ALERT -> "nothing is restricted" + where;
+            case BLOCK_GROWTH -> "streams accept no messages" + where;
+            case STOP_PUBLISH -> "clients cannot publish" + where;
+            case STOP_ALL -> "clients cannot connect" + where;
+        };
+    }
+}

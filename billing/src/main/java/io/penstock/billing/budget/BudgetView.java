@@ -1,0 +1,47 @@
+package io.penstock.billing.budget;
+
+import io.penstock.billing.web.Etags;
+import java.time.Instant;
+import java.util.List;
+
+/** A budget as the API shows it. */
+public record BudgetView(
+        String id,
+        String name,
+        String projectId,
+        long amount,
+        String currency,
+        List<Integer> thresholds,
+        Action action,
+        List<String> recipients,
+        long spent,
+        long forecast,
+        List<Integer> fired,
+        boolean enforced,
+        Instant liftedUntil,
+        Instant createdAt,
+        String etag) {
+    static BudgetView of(Budget budget, Spending spending) {
+        return new BudgetView(
+                budget.id,
+                budget.name,
+                budget.projectId,
+                budget.amount,
+                budget.currency,
+                budget.thresholds,
+                budget.action,
+                budget.recipients,
+                spending.spent(budget.projectId),
+                spending.expected(budget.projectId),
+                budget.period.equals(spending.period().toString()) ? budget.fired : List.of(),
+                budget.enforced,
+                budget.isLifted(spending.now()) ? budget.liftedUntil : null,
+                budget.createdAt,
+                Etags.of(budget.version));
+    }
+
+    /** Sorts as the list does: by time of creation, then by id. */
+    String cursor() {
+        return "%015d:%s".formatted(createdAt.toEpochMilli(), id);
+    }
+}

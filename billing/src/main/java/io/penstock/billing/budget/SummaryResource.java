@@ -1,0 +1,111 @@
+package io.penstock.billing.budget;
+
+import io.penstock.billing.credit.Credits;
+import io.penstock.billing.customer.Customers;
+import io.penstock.billing.invoice.Invoices;
+import io.penstock.billing.store.Transactions;
+import io.penstock.billing.subscription.Estimate;
+import io.penstock.billing.usage.UsageTotals;
+import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.ws.rs.GET;
+import jakarta.ws.rs.Path;
+import jakarta.ws.rs.PathParam;
+import jakarta.ws.rs.Produces;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+
+/** The month to date and its forecast, before tax. */
+@Path("/internal/v1")
+@Produces("application/json")
+@RunOnVirtualThread
+public class SummaryResource {
+    private final Transactions transactions;
+    private final Spendings spendings;
+    private final Customers customers;
+    private final UsageTotals totals;
+    private final Invoices invoices;
+    private final Credits credits;
+
+    public record Summary(
+            Instant now,
+            String period,
+            Instant periodStart,
+            Instant periodEnd,
+            String currency,
+            long monthToDate,
+            long forecast,
+            long forecastLow,
+            long forecastHigh,
+            Instant nextInvoiceAt,
+            long balanceDue,
+            long creditBalance,
+            Instant updatedAt,
+            List<Estimate.Line> lines,
+            List<Estimate.Meter> meters,
+            List<ProjectShare> projects) {}
+
+    public record ProjectShare(String projectId, String name, long amount) {}
+
+    SummaryResource(
+            Transactions transactions,
+            Spendings spendings,
+            Customers customers,
+            UsageTotals totals,
+            Invoices invoices,
+            Credits credits) {
+        this.transactions = transactions;
+        this.spendings = spendings;
+        this.customers = customers;
+        this.totals = totals;
+        this.invoices = invoices;
+        this.credits = credits;
+    }
+
+    @GET
+    @Path("/orgs/{org}/usage/summary")
+    public Summary get(@PathParam("org") String org) {
+        return transactions.tenant(org, () -> {
+            Spending spending = spendings.of(org);
+            Estimate estimate = spending.estimate();
+            long expected = spending.expected(null);
+            // With volume pricing more use can cost less, so the range is taken from the amounts.
+            LongSummaryStatistics range = LongStream.of(
+                            spending.estimateWith(spending.forecast().low()).total(),
+                            expected,
+                            spending.estimateWith(spending.forecast().high()).total())
+                    .summaryStatistics();
+            return new Summary(
+                    spending.now(),
+                    estimate.period().toString(),
+                    estimate.period().start(),
+                    estimate.period().end(),
+                    estimate.currency(),
+                    estimate.total(),
+                    expected,
+                    range.getMin(),
+                    range.getMax(),
+                    estimate.nextInvoiceAt(),
+                    invoices.balanceDue(org),
+                    credits.balance(org),
+                    totals.mark(org).updatedAt(),
+                    estimate.lines(),
+                    estimate.meters(),
+                    projects(org, spending));
+        });
+    }
+
+    private List<ProjectShare> projects(String org, Spending spending) {
+        Map<String, String> names = customers.projects(org).stream()
+                .collect(Collectors.toMap(Customers.Project::id, Customers.Project::name));
+        return spending.byProject().entrySet().stream()
+                .map(share -> new ProjectShare(
+                        share.getKey(), names.getOrDefault(share.getKey(), share.getKey()), share.getValue()))
+                .sorted(Comparator.comparingLong(ProjectShare::amount).reversed())
+                .toList();
+    }
+}
