@@ -2,6 +2,9 @@ package io.penstock.controlplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import io.penstock.controlplane.plan.Entitlement;
 import io.penstock.controlplane.testing.PostgresResource;
 import io.zonky.test.db.postgres.embedded.EmbeddedPostgres;
 import java.sql.Connection;
@@ -56,6 +59,13 @@ class MigrationTest {
             flyway(url).load().migrate();
             assertThat(one(statement, "select string_agg(kind || ' ' || ref, ',') from due_task"))
                     .isEqualTo("streams.protect acct_1");
+            Entitlement entitlement = new ObjectMapper()
+                    .setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+                    .readValue(one(statement, "select document from entitlement"), Entitlement.class);
+            assertThat(entitlement.plan().key()).isEqualTo("unlimited");
+            assertThat(entitlement.limits().values()).containsOnly(-1L);
+            assertThat(one(statement, "select org_id from directory_task where changed and due_at <= now()"))
+                    .isEqualTo("org_1");
             assertThat(one(statement, "select min_replicas::text from project")).isEqualTo("1");
 
             assertThat(one(statement, "select desired_generation || sync_state from account"))

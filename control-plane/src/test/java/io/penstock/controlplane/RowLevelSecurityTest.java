@@ -98,6 +98,9 @@ class RowLevelSecurityTest extends ApiTest {
             for (String table : WITH_ORG) {
                 assertThat(count(statement, table, "true")).as(table).isZero();
             }
+            for (String table : List.of("entitlement", "entitlement_feed", "directory_task")) {
+                assertThat(count(statement, table, "true")).as(table).isZero();
+            }
             assertThat(statement.executeUpdate("update account set name = 'stolen'"))
                     .isZero();
             assertThatThrownBy(() -> statement.executeUpdate(
@@ -125,6 +128,9 @@ class RowLevelSecurityTest extends ApiTest {
             }
             assertThat(statement.executeUpdate("update account set name = 'x' where id = '" + two.account() + "'"))
                     .isZero();
+            assertThat(count(statement, "entitlement", "true")).isOne();
+            assertThat(count(statement, "directory_task", "true")).isOne();
+            assertThat(statement.executeUpdate("update entitlement_feed set default_plan = null")).isZero();
             assertThat(statement.executeUpdate("delete from broker_user where org_id = '" + two.org() + "'"))
                     .isZero();
             refused(

@@ -1,0 +1,96 @@
+package io.penstock.controlplane;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.plan.EntitlementFeed;
+import io.penstock.controlplane.testing.ApiClient.Answer;
+import io.penstock.controlplane.testing.Await;
+import io.penstock.controlplane.testing.PostgresResource;
+import io.penstock.controlplane.testing.Tenant;
+import io.penstock.controlplane.testing.TestingBilling;
+import io.penstock.controlplane.testing.TestingPlans;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+
+/** Base of tests that run with billing configured. */
+abstract class PlanTest extends ApiTest {
+    static final long GIB = 1L << 30;
+
+    final TestingBilling billing = bean(TestingBilling.class);
+    final EntitlementFeed feed = bean(EntitlementFeed.class);
+    TestingPlans plans;
+
+    @BeforeEach
+    void configureBilling() {
+        plans = new TestingPlans(billing);
+    }
+
+    @AfterEach
+    void forgetBilling() throws SQLException {
+        billing.reset();
+        PostgresResource.force("update entitlement_feed set position = 0, default_plan = null, compared_at = null");
+    }
+
+    static JsonNode limits(Tenant tenant) {
+        return tenant.api().get("/v1/orgs/" + tenant.org() + "/limits").body();
+    }
+
+    static JsonNode limit(Tenant tenant, String name) {
+        return limits(tenant)
+                .path("limits")
+                .valueStream()
+                .filter(line -> line.path("name").asText().equals(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    static long used(Tenant tenant, String name) {
+        return limit(tenant, name).path("used").asLong();
+    }
+
+    static void awaitUsed(Tenant tenant, String name, long amount) {
+        await(() -> used(tenant, name) == amount);
+    }
+
+    static void await(BooleanSupplier condition) {
+        Await.until(Duration.ofSeconds(60), () -> condition.getAsBoolean() ? true : null);
+    }
+
+    static Answer createAccount(Tenant tenant, String name, Map<String, ?> limits) {
+        return tenant.api()
+                .post("/v1/projects/" + tenant.project() + "/accounts", Map.of("name", name, "limits", limits));
+    }
+
+    static Answer setLimits(Tenant tenant, String account, Map<String, ?> limits) {
+        return tenant.api().patch("/v1/accounts/" + account, Map.of("limits", limits));
+    }
+
+    static Map<String, ?> storage(long bytes) {
+        return Map.of("jetstream", Map.of("storage_bytes", bytes));
+    }
+
+    static Answer succeeded(Answer answer) {
+        assertThat(answer.status()).as(String.valueOf(answer.body())).isBetween(200, 299);
+        return answer;
+    }
+
+    static void assertExceeds(Answer answer, String limit) {
+        assertThat(answer.code()).as(String.valueOf(answer.body())).isEqualTo("plan_limit_exceeded");
+        assertThat(answer.text("params.limit")).isEqualTo(limit);
+    }
+
+    void restrict(Tenant tenant, String state, String restriction, String reason) {
+        plans.standing(tenant.org(), state, restriction, reason);
+        feed.refresh(tenant.org());
+    }
+
+    void allow(Tenant tenant, String limit, long value) {
+        plans.limit(tenant.org(), limit, value);
+        feed.refresh(tenant.org());
+    }
+}
