@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.controlplane.account.AccountLimits;
+import io.penstock.controlplane.accountservice.AccountService;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.PostgresResource;
@@ -15,7 +16,6 @@ import io.penstock.controlplane.testing.TestingBroker;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import java.nio.charset.StandardCharsets;
-import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,6 +36,8 @@ import org.junit.jupiter.api.Test;
 @QuarkusTest
 @TestProfile(QuickProfile.class)
 class PoolTest extends PlanTest {
+    private static final String BLOCKED = "penstock-restriction:block_growth:other";
+
     private final TestingAccountService accountService = bean(TestingAccountService.class);
     private final TestingBroker broker = bean(TestingBroker.class);
 
@@ -240,7 +242,7 @@ class PoolTest extends PlanTest {
     }
 
     @Test
-    void whatIsTakenBeforeTheBrokerHasTheLowerLimitStaysHeld() throws SQLException {
+    void whatIsTakenBeforeTheBrokerHasTheLowerLimitStaysHeld() {
         Tenant tenant = Tenant.signedUp(base, "late");
         accountService.down(true);
         succeeded(setLimits(tenant, tenant.account(), Map.of("jetstream", Map.of("storage_bytes", 0, "memory_bytes", 0))));
@@ -255,22 +257,43 @@ class PoolTest extends PlanTest {
         assertThat(sentStorage(tenant)).as("JetStream stays on to be measured").isEqualTo(1);
 
         succeeded(tenant.api().delete(tenant.accountPath() + "/streams/S", "If-Match", "*"));
-        PostgresResource.force("update due_task set due_at = now() where ref = '" + tenant.account() + "'");
+        lookAgain(tenant);
         awaitUsed(tenant, "storage_bytes", 0);
         await(() -> sentStorage(tenant) == 0);
     }
 
     @Test
-    void streamsLeftInARemovedTierCountBesideTheNewTiers() {
+    void streamMadeWhileLimitsMoveToAnotherTierBlocksGrowthUntilItIsGone() {
         Tenant tenant = Tenant.signedUp(base, "stranded");
         accountService.down(true);
-        succeeded(setLimits(tenant, tenant.account(), tiers(0, 3 * GIB)));
-        reserve(tenant, 5 * GIB, 1);
+        succeeded(setLimits(tenant, tenant.account(), tiers(0, 5 * GIB)));
+        reserve(tenant, 10 * GIB, 1);
         accountService.down(false);
 
-        Answer moved = setLimits(tenant, tenant.account(), Map.of("tiers", Map.of("R1", Map.of(), "R5", Map.of("storage_bytes", GIB))));
-        assertExceeds(moved, "storage_bytes");
-        assertThat(used(tenant, "storage_bytes")).isEqualTo(14 * GIB);
+        assertExceeds(createAccount(tenant, "other", storage(1)), "storage_bytes");
+        assertThat(used(tenant, "storage_bytes")).isEqualTo(25 * GIB);
+        AccountService.AccountSpec sent = accountService.account(tenant.account());
+        assertThat(sent.generation()).as("the first claims with the tiers").isEqualTo(2);
+        assertThat(sent.tags()).contains(BLOCKED);
+
+        succeeded(tenant.api().delete(tenant.accountPath() + "/streams/S", "If-Match", "*"));
+        lookAgain(tenant);
+        await(() -> !accountService.account(tenant.account()).tags().contains(BLOCKED));
+        assertThat(used(tenant, "storage_bytes")).isEqualTo(15 * GIB);
+    }
+
+    @Test
+    void limitsMoveToTiersWithoutABlockWhereThePoolHoldsBoth() {
+        Tenant tenant = Tenant.signedUp(base, "roomy");
+        List.of("storage_bytes", "memory_bytes", "streams", "consumers").forEach(limit -> allow(tenant, limit, 100 * GIB));
+        accountService.down(true);
+        succeeded(setLimits(tenant, tenant.account(), tiers(0, 5 * GIB)));
+        assertThat(used(tenant, "storage_bytes")).isEqualTo(25 * GIB);
+        accountService.down(false);
+
+        succeeded(createAccount(tenant, "rest", storage(85 * GIB)));
+        assertThat(accountService.account(tenant.account()).generation()).isEqualTo(2);
+        assertThat(accountService.account(tenant.account()).tags()).doesNotContain(BLOCKED);
     }
 
     @Test
@@ -284,12 +307,19 @@ class PoolTest extends PlanTest {
         assertThat(refused.text("detail")).contains("Deleted accounts still hold 9 GiB", "permanent=true");
         assertThat(used(tenant, "accounts")).isZero();
         assertThat(used(tenant, "connections")).isZero();
-        assertThat(accountService.account(tenant.account()).tags()).contains("penstock-restriction:block_growth:other");
+        assertThat(accountService.account(tenant.account()).tags()).contains(BLOCKED);
 
         succeeded(restore(tenant, tenant.account()));
         succeeded(tenant.api().delete(tenant.accountPath() + "/streams/S?permanent=true", "If-Match", "*"));
         succeeded(tenant.api().delete(tenant.accountPath(), "If-Match", "*"));
         succeeded(createAccount(tenant, "again", storage(15 * GIB)));
+    }
+
+    @Test
+    void emptyDeletedAccountGivesItsShareBackByItself() {
+        Tenant tenant = Tenant.signedUp(base, "background");
+        succeeded(tenant.api().delete(tenant.accountPath(), "If-Match", "*"));
+        awaitUsed(tenant, "storage_bytes", 0);
     }
 
     @Test
@@ -328,6 +358,11 @@ class PoolTest extends PlanTest {
         Answer seen = succeeded(tenant.join(base, "viewer", project).get(path));
         assertThat(seen.raw().body()).doesNotContain(tenant.account()).contains("\"used\":" + 10 * GIB);
         assertThat(Tenant.signedUp(base, "stranger").api().get(path).status()).isEqualTo(404);
+    }
+
+    /** Any call that could take from the pool has the holds measured again. */
+    private static void lookAgain(Tenant tenant) {
+        succeeded(setLimits(tenant, tenant.account(), Map.of()));
     }
 
     private long sentStorage(Tenant tenant) {

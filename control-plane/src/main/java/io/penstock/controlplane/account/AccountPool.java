@@ -57,52 +57,59 @@ class AccountPool implements PooledAccounts {
         AccountLimits old = views.limits(row);
         Amounts before = share(row);
         Amounts wanted = AccountShare.of(next);
-        // What is held may lie in a tier that is not raised, so it cannot pay for a raise of another one.
-        Amounts kept = row.held == null ? before : before.plus(AccountShare.tierRaises(old, next));
-        Amounts after = wanted.max(kept.pooled());
+        Amounts after = wanted.max(before.pooled());
         room.requireShare(row.id, before, after);
-        if (row.held != null || (pool.exists() && (after.exceeds(wanted) || AccountUse.lowersJetStream(old, next)))) {
-            hold(scope, row, after);
+        if (row.held == null && !(pool.exists() && (after.exceeds(wanted) || AccountUse.lowersJetStream(old, next)))) {
+            return;
         }
+        // Clients can fill a lowered tier until the broker has the change, and a raised one afterwards. Either the pool holds both,
+        // or the streams wait until they have been measured.
+        Amounts both = after.max(before.plus(AccountShare.tierRaises(old, next)).pooled());
+        boolean fits = room.fits(row.id, before, both);
+        Hold earlier = hold(row);
+        boolean stillBlocked = earlier != null && earlier.blocking() && next.tiers() != null;
+        putOnHold(scope, row, fits ? both : after, !fits || stillBlocked);
     }
 
-    /** Call before the row is marked as deleted. */
+    /** Call before the row is marked as deleted. Imports could still fill the streams of a deleted account. */
     void delete(Scope scope, AccountEntity row) {
         if (pool.exists()) {
-            hold(scope, row, share(row));
+            putOnHold(scope, row, share(row), true);
         }
     }
 
     /** Call while the row is still marked as deleted. */
     void restore(Scope scope, Room room, AccountEntity row) {
+        AccountLimits limits = views.limits(row);
         Amounts held = share(row);
-        room.requireShare(row.id, held, AccountShare.of(views.limits(row)).max(held));
+        room.requireShare(row.id, held, AccountShare.of(limits).max(held));
         if (row.held != null) {
-            hold(scope, row, held);
+            putOnHold(scope, row, held, row.pooled && limits.tiers() != null);
         }
     }
 
-    private void hold(Scope scope, AccountEntity row, Amounts amounts) {
-        row.held = write(amounts, false);
+    private void putOnHold(Scope scope, AccountEntity row, Amounts amounts, boolean blocking) {
+        row.held = write(amounts, false, blocking);
         due.add(scope, Holds.KIND, row.id, row.id, clock.instant());
     }
 
     /** A hold has no account slot and no ceilings: a deleted account gives those up at once. */
-    String write(Amounts amounts, boolean measured) {
+    String write(Amounts amounts, boolean measured, boolean blocking) {
         Amounts held = Amounts.of(limit -> limit.pooled() && limit != Limit.ACCOUNTS ? amounts.get(limit) : 0);
-        return json.valueToTree(new Hold(held.toWire(), measured)).toString();
+        return json.valueToTree(new Hold(held.toWire(), measured, blocking)).toString();
     }
 
-    Hold read(String held) {
+    /** The account's hold, or null. */
+    Hold hold(AccountEntity row) {
         try {
-            return json.readValue(held, Hold.class);
+            return row.held == null ? null : json.readValue(row.held, Hold.class);
         } catch (JsonProcessingException damaged) {
             throw new IllegalStateException("a stored hold cannot be read", damaged);
         }
     }
 
     private Amounts share(AccountEntity row) {
-        return own(row).max(row.held == null ? Amounts.NONE : Amounts.fromWire(read(row.held).amounts()));
+        return own(row).max(row.held == null ? Amounts.NONE : Amounts.fromWire(hold(row).amounts()));
     }
 
     /** What the account's limits give it. */

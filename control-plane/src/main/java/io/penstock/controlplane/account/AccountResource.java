@@ -254,7 +254,12 @@ public class AccountResource {
         changes.validate(patch.defaultPermissions(), patch.mappings());
         AccountUse.Use now = patch.limits() == null ? null : useFor(id, patch.limits(), defaults);
         Function<Scope, Outcome<Account>> work = scope -> changes.update(scope, id, ifMatch, raw, patch, now);
-        return commands.update(id, dryRun, work);
+        Response answer = commands.update(id, dryRun, work);
+        if (!dryRun && patch.limits() != null && patch.limits().tiers() != null) {
+            // New tiers may block the streams until they are measured, so that is done at once.
+            holds.release(request.principal(), id);
+        }
+        return answer;
     }
 
     private DefaultLimits defaultsFor(String id) {

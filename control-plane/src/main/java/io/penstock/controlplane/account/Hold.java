@@ -7,5 +7,7 @@ import java.util.Map;
  *
  * @param amounts by limit, the account's own limits included
  * @param measured false until the broker has the change and was asked what the streams take
+ * @param blocking whether the streams must not grow meanwhile, because the account's limits alone would not keep them within the
+ *     amounts
  */
-record Hold(Map<String, Long> amounts, boolean measured) {}
+record Hold(Map<String, Long> amounts, boolean measured, boolean blocking) {}

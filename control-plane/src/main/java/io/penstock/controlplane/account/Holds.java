@@ -84,10 +84,10 @@ class Holds implements DueHandler {
     }
 
     private Duration nextLook(AccountEntity row) {
-        if (!shares.read(row.held).measured()) {
-            return Duration.ofSeconds("failed".equals(row.syncState) ? 30 : 2);
+        if (!shares.hold(row).measured()) {
+            return Duration.ofSeconds("failed".equals(row.syncState) ? 5 : 0);
         }
-        return row.deletedAt == null ? Duration.ofMinutes(1) : Duration.ofHours(1);
+        return row.deletedAt == null ? Duration.ofSeconds(30) : Duration.ofHours(1);
     }
 
     /**
@@ -119,7 +119,7 @@ class Holds implements DueHandler {
 
     private List<AccountEntity> releasable(Scope scope) {
         return accounts.list("orgId = ?1 and held is not null order by updatedAt desc", scope.orgId()).stream()
-                .filter(row -> row.deletedAt == null || !shares.read(row.held).measured())
+                .filter(row -> row.deletedAt == null || !shares.hold(row).measured())
                 .limit(MOST_PER_CALL)
                 .toList();
     }
@@ -132,7 +132,10 @@ class Holds implements DueHandler {
         AccountLimits limits = views.limits(seen);
         AccountUse.Use now = use.ofStreams(accountId);
         Amounts excess = seen.deletedAt == null ? AccountShare.excess(limits, now) : AccountShare.inUse(now);
-        String held = excess.exceeds(Amounts.NONE) ? shares.write(shares.own(seen).plus(excess), true) : null;
+        boolean over = excess.exceeds(Amounts.NONE);
+        boolean blocking = over && (seen.deletedAt != null || (seen.pooled && limits.tiers() != null));
+        String held = over ? shares.write(shares.own(seen).plus(excess), true, blocking) : null;
+        boolean claimsChange = blocking != shares.hold(seen).blocking() || (!over && !AccountShare.hasJetStream(limits));
         tenancy.runAs(orgId, scope -> {
             pool.lock(orgId);
             int changed = accounts.update(
@@ -141,7 +144,7 @@ class Holds implements DueHandler {
                     accountId,
                     seen.desiredGeneration,
                     seen.held);
-            if (changed == 1 && held == null && PlanClaims.dependOnHold(seen, limits)) {
+            if (changed == 1 && claimsChange) {
                 queue.touch(orgId, accountId);
             }
             return null;

@@ -14,15 +14,10 @@ final class PlanClaims {
 
     private PlanClaims() {}
 
-    /** Whether the claims differ with and without a hold, so that ending it needs a new generation. */
-    static boolean dependOnHold(AccountEntity account, AccountLimits limits) {
-        return account.deletedAt != null || !AccountShare.hasJetStream(limits);
-    }
-
-    /** The streams of a deleted account must not grow past what was measured, which they could through imports. */
-    static List<String> tags(AccountEntity account, List<String> others) {
+    /** {@code hold} may be null. */
+    static List<String> tags(AccountEntity account, Hold hold, List<String> others) {
         String restriction = account.restriction;
-        if (restriction == null && account.deletedAt != null && account.held != null) {
+        if (restriction == null && hold != null && hold.blocking()) {
             restriction = Restriction.BLOCK_GROWTH.because(null);
         }
         List<String> tags = new ArrayList<>(others);

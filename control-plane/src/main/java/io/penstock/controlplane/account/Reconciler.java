@@ -66,6 +66,9 @@ public class Reconciler {
     GroupScopes scopes;
 
     @Inject
+    AccountPool shares;
+
+    @Inject
     AccountService accountService;
 
     @Inject
@@ -159,7 +162,7 @@ public class Reconciler {
                 sharing.exports(account.id),
                 sharing.imports(account.id),
                 mappings,
-                PlanClaims.tags(account, replicas.tags(projects.findById(account.projectId))),
+                PlanClaims.tags(account, shares.hold(account), replicas.tags(projects.findById(account.projectId))),
                 "active".equals(account.state) ? "active" : "suspended");
     }
 

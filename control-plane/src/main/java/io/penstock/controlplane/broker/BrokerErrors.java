@@ -16,6 +16,11 @@ final class BrokerErrors {
     }
 
     private static ProblemException explained(int code, int status, String said) {
+        if (code == 10002 && said.endsWith("is in force: payment_overdue")) {
+            return of(
+                    ErrorCode.PAYMENT_REQUIRED,
+                    "Streams cannot grow because an invoice is overdue. Pay it under Billing, and the service resumes by itself.");
+        }
         return switch (code) {
             case 10058 -> of(ErrorCode.ALREADY_EXISTS, "A stream of this name exists with another configuration.");
             case 10105, 10148 -> of(ErrorCode.ALREADY_EXISTS, "A consumer of this name exists already.");

@@ -2,6 +2,8 @@ package io.penstock.controlplane.plan;
 
 import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.ProblemException;
+import java.util.Arrays;
+import java.util.Optional;
 
 /** What an organisation's plan leaves room for at one moment. Pure. */
 public final class Room {
@@ -66,24 +68,32 @@ public final class Room {
         }
         requireGrowthAllowed();
         Amounts others = others(accountId);
-        for (Limit limit : Limit.values()) {
+        firstExceeded(others, before, after).ifPresent(limit -> {
             long asked = after.get(limit);
-            long total = limit.pooled() ? Amounts.sum(others.get(limit), asked) : asked;
-            if (asked <= before.get(limit) || total <= allowed.get(limit)) {
-                continue;
-            }
             if (limit == Limit.ACCOUNTS) {
                 throw countExceeded(limit, others.get(limit));
             }
-            throw limit.pooled()
-                    ? poolExceeded(limit, accountId, asked)
-                    : exceeded(
-                            limit,
-                            before.get(limit),
-                            asked,
-                            " for each account, and this one would have " + limit.quantity(asked) + ". Ask for less, or "
-                                    + UPGRADE);
-        }
+            if (limit.pooled()) {
+                throw poolExceeded(limit, accountId, asked);
+            }
+            throw exceeded(
+                    limit,
+                    before.get(limit),
+                    asked,
+                    " for each account, and this one would have " + limit.quantity(asked) + ". Ask for less, or " + UPGRADE);
+        });
+    }
+
+    /** Whether the pool has room for the account to go from one share to the other. */
+    public boolean fits(String accountId, Amounts before, Amounts after) {
+        return firstExceeded(others(accountId), before, after).isEmpty();
+    }
+
+    private Optional<Limit> firstExceeded(Amounts others, Amounts before, Amounts after) {
+        return Arrays.stream(Limit.values())
+                .filter(limit -> after.get(limit) > before.get(limit))
+                .filter(limit -> Amounts.sum(limit.pooled() ? others.get(limit) : 0, after.get(limit)) > allowed.get(limit))
+                .findFirst();
     }
 
     /** Refuses a new account while too many deleted ones wait to be purged. */

@@ -1,0 +1,70 @@
+package io.penstock.controlplane;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.controlplane.testing.ApiClient.Answer;
+import io.penstock.controlplane.testing.RealBrokerProfile;
+import io.penstock.controlplane.testing.Tenant;
+import io.quarkus.test.junit.QuarkusTest;
+import io.quarkus.test.junit.TestProfile;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Holds and restrictions with a real account-service and a real node. */
+@Tag("e2e")
+@QuarkusTest
+@TestProfile(RealBrokerProfile.class)
+class RealPoolTest extends PlanTest {
+    private static final long MIB = 1L << 20;
+
+    @Test
+    void deletedAccountHoldsWhatItsStreamsReserve() {
+        Tenant tenant = withStream("real-hold");
+        succeeded(tenant.api().delete(tenant.accountPath(), "If-Match", "*"));
+        awaitUsed(tenant, "storage_bytes", 8 * MIB);
+        assertThat(used(tenant, "streams")).isOne();
+        assertExceeds(createAccount(tenant, "all", storage(15 * GIB)), "storage_bytes");
+
+        succeeded(tenant.api().post(tenant.accountPath() + "/actions/restore", Map.of()));
+        await(() -> enlarge(tenant).status() == 200);
+    }
+
+    @Test
+    void streamsGrowAgainAfterAMoveToTiersThatThePoolCannotHoldTwice() {
+        Tenant tenant = withStream("real-tiers");
+        succeeded(setLimits(tenant, tenant.account(), Map.of("tiers", Map.of("R1", Map.of()))));
+        await(() -> enlarge(tenant).status() == 200);
+        assertThat(used(tenant, "storage_bytes")).isEqualTo(10 * GIB);
+    }
+
+    @Test
+    void restrictionReachesTheNodeAndIsLifted() {
+        Tenant tenant = withStream("real-standing");
+        enforce(tenant, "restricted", "block_growth", "payment_overdue");
+        assertThat(enlarge(tenant).code()).isEqualTo("payment_required");
+        enforce(tenant, "suspended", "stop_all", "abuse");
+        succeeded(tenant.api().get(tenant.accountPath() + "/streams/S"));
+        enforce(tenant, "active", "none", null);
+        succeeded(enlarge(tenant));
+    }
+
+    private void enforce(Tenant tenant, String state, String restriction, String reason) {
+        restrict(tenant, state, restriction, reason);
+        await(() -> !limits(tenant).path("enforcing").asBoolean());
+    }
+
+    private Tenant withStream(String name) {
+        Tenant tenant = Tenant.signedUp(base, name);
+        succeeded(tenant.api()
+                .post(
+                        tenant.accountPath() + "/streams",
+                        Map.of("name", "S", "subjects", List.of("s"), "max_bytes", 8 * MIB)));
+        return tenant;
+    }
+
+    private static Answer enlarge(Tenant tenant) {
+        return tenant.api().patch(tenant.accountPath() + "/streams/S", Map.of("max_bytes", 16 * MIB), "If-Match", "*");
+    }
+}
