@@ -3,11 +3,11 @@ package io.penstock.controlplane.testing;
 import java.util.List;
 import java.util.Set;
 
-/** Real PostgreSQL, account-service and node; only people are in memory. */
+/** Real PostgreSQL, account-service and node; only people and billing are in memory. */
 public class RealBrokerProfile extends QuickProfile {
     @Override
     public Set<Class<?>> getEnabledAlternatives() {
-        return Set.of(TestingIdentity.class, TestingUserDirectory.class);
+        return Set.of(TestingIdentity.class, TestingUserDirectory.class, TestingBilling.class);
     }
 
     @Override
