@@ -3,6 +3,7 @@
 
 run_bench() {
   if [ "${1:-}" = terraform ]; then bench_terraform; return; fi
+  if [ "${1:-}" = billing ]; then shift; bench_billing "$@"; return; fi
   local jar=$ROOT/data-plane/benchmarks/target/penstock-benchmarks.jar
   install_go_tools
   [ -x "$SERVER_DIST/nats-server" ] || build_server
@@ -15,6 +16,22 @@ run_bench() {
   fi
   exec "$JAVA_HOME/bin/java" -XX:+UseSerialGC -Xmx128m -jar "$jar" "$@" \
     --ours "$SERVER_DIST/nats-server" --reference "$TOOL_BIN/nats-server" --nats "$TOOL_BIN/nats"
+}
+
+# The monthly run and the usage intake of the packaged billing service. 10,000 accounts need about 4 GiB in /tmp.
+bench_billing() {
+  local accounts=10000 usage="usage: ./penstock bench billing [--accounts N], with N from 10 to 999999"
+  case $#:${1:-} in
+    0:) ;;
+    1:--accounts=*) accounts=${1#*=} ;;
+    2:--accounts) accounts=$2 ;;
+    1:-h | 1:--help) say "$usage"; return ;;
+    *) die "$usage" ;;
+  esac
+  [[ $accounts =~ ^[1-9][0-9]{1,5}$ ]] || die "$usage"
+  build_all
+  mvn_run -q -Dquick -pl billing -Dtest=BillingBench -Dtest.included.tags=bench -Dtest.excluded.tags= \
+    -Dbench.accounts="$accounts" surefire:test
 }
 
 # How long an apply of 500 streams and a plan over them take, on a stack of its own.

@@ -47,7 +47,7 @@ public final class TestingControlPlane {
         }
     }
 
-    TestingControlPlane(URI base, String principal) {
+    public TestingControlPlane(URI base, String principal) {
         this.base = base;
         this.principal = principal;
     }
