@@ -31,7 +31,7 @@ bench_billing() {
   [[ $accounts =~ ^[1-9][0-9]{1,5}$ ]] || die "$usage"
   build_all
   mvn_run -q -Dquick -pl billing -Dtest=BillingBench -Dtest.included.tags=bench -Dtest.excluded.tags= \
-    -Dbench.accounts="$accounts" surefire:test
+    -Dmaven.test.redirectTestOutputToFile=false -Dbench.accounts="$accounts" surefire:test
 }
 
 # How long an apply of 500 streams and a plan over them take, on a stack of its own.
