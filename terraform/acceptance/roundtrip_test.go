@@ -264,7 +264,8 @@ func (f *folder) copied() []copied {
 		out = append(out, copied{name, answer.Body})
 	}
 	for _, k := range catalog.All() {
-		if !seen[k.Name] && k.Name != "organization" {
+		// The console offers no copy of what belongs to billing.
+		if !seen[k.Name] && k.Name != "organization" && !k.Single && k != catalog.Budget {
 			f.t.Errorf("nothing of the kind %s is copied", k.Name)
 		}
 	}

@@ -79,6 +79,21 @@ func TestARefusalIsNotRepeated(t *testing.T) {
 	}
 }
 
+func TestPlanLimitAndMissingBillingAreExplainedAndNotRepeated(t *testing.T) {
+	for status, each := range map[int]struct{ body, want string }{
+		409: {`{"code":"plan_limit_exceeded","params":{"limit":"storage_bytes","allowed":16106127360}}`, "limit: storage_bytes\n  allowed: 16106127360"},
+		503: {`{"code":"unavailable","detail":"Not configured.","retryable":true,"params":{"billing_configured":false}}`, "Not configured."},
+	} {
+		c, waits := client(t, func(w http.ResponseWriter, _ *http.Request) {
+			w.WriteHeader(status)
+			_, _ = w.Write([]byte(each.body))
+		}, 6)
+		if _, err := c.Get(context.Background(), "/v1/x", nil); len(*waits) > 0 || !strings.Contains(fmt.Sprint(err), each.want) {
+			t.Errorf("%v after %d repeats", err, len(*waits))
+		}
+	}
+}
+
 func TestALostAnswerIsAskedForWithTheSameKey(t *testing.T) {
 	var keys []string
 	c, _ := client(t, func(w http.ResponseWriter, r *http.Request) {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strconv"
 	"strings"
 )
 
@@ -29,7 +30,8 @@ type Problem struct {
 }
 
 // Parameters that help to mend an error, by its code.
-var told = map[string][]string{"broker_rejected": {"err_code", "description"}, "has_dependents": {"accounts", "users"}}
+var told = map[string][]string{"broker_rejected": {"err_code", "description"}, "has_dependents": {"accounts", "users"},
+	"plan_limit_exceeded": {"plan", "limit", "allowed", "used", "requested"}}
 
 // Error says code, text and request id.
 func (p *Problem) Error() string {
@@ -44,6 +46,9 @@ func (p *Problem) Error() string {
 	}
 	for _, key := range told[p.Code] {
 		if value, ok := p.Params[key]; ok && value != nil {
+			if number, isNumber := value.(float64); isNumber {
+				value = strconv.FormatFloat(number, 'f', -1, 64)
+			}
 			fmt.Fprintf(&out, "\n  %s: %v", key, value)
 		}
 	}

@@ -35,7 +35,7 @@ func (c *Client) retryAfter(err error, header http.Header, attempt int) (time.Du
 	switch {
 	case errors.As(err, &lost):
 		return c.backoff(attempt), !errors.Is(err, context.Canceled)
-	case !errors.As(err, &problem):
+	case !errors.As(err, &problem), problem.Params["billing_configured"] == false:
 		return 0, false
 	}
 	again := problem.Status == http.StatusTooManyRequests || problem.Status == http.StatusServiceUnavailable ||

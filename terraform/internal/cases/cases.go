@@ -56,7 +56,7 @@ type Case struct {
 	Ignore []string
 }
 
-// Kinds are all kinds.
+// Kinds are all kinds but those that an organisation has once.
 var Kinds = []Case{
 	{Name: "project", First: `resource "penstock_project" "x" {
   name = "other-SUFFIX"
@@ -285,5 +285,16 @@ resource "penstock_role_assignment" "x" {
   principal = penstock_service_account.s.id
   role = "developer"
   project = penstock_project.p.id
+}`},
+	{Name: "budget", First: `resource "penstock_budget" "x" {
+  name = "monthly-SUFFIX"
+  amount = "250.00 USD"
+}`, Second: `resource "penstock_budget" "x" {
+  name = "monthly-SUFFIX"
+  project = penstock_project.p.id
+  amount = "19.99 USD"
+  thresholds = [90, 25]
+  action = "block_growth"
+  recipients = ["finance@example.com"]
 }`},
 }

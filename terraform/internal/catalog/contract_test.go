@@ -30,6 +30,7 @@ var derived = map[string][]string{
 	"role_assignment": {"principal_id"},
 	"credential":      {"user_id", "user_public_key"},
 	"kv_entry":        {"account_id", "bucket", "key"},
+	"subscription":    {"current_plan", "scheduled_at"},
 }
 
 func TestEveryAttributeIsAFieldOfTheDocument(t *testing.T) {
@@ -103,10 +104,14 @@ func TestEveryAddressIsAnOperation(t *testing.T) {
 			checks["PUT"], checks["DELETE"] = item, item
 		case "credential":
 			checks["POST"] = collection
+		case "subscription", "billing_profile":
+			checks["PUT"] = item
+		case "budget":
+			checks["POST"], checks["PUT"], checks["DELETE"] = collection, item, item
 		default:
 			checks["POST"], checks["DELETE"] = collection, item
 		}
-		if k.PatchSchema != "" && k.Name != "kv_entry" {
+		if k.PatchSchema != "" && checks["PUT"] == "" {
 			checks["PATCH"] = item
 		}
 		for method, path := range checks {

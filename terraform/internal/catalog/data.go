@@ -21,6 +21,10 @@ func Data() []*engine.Data {
 		connectionInfo(),
 		currentPrincipal(),
 		permissionCheck(),
+		plans(),
+		planLimits(),
+		usage(),
+		usageSummary(),
 	}
 }
 

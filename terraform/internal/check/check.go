@@ -33,6 +33,10 @@ func lowerFirst(text string) string { return strings.ToLower(text[:1]) + text[1:
 var (
 	// Slug is a name of a project, an account, a group.
 	Slug = Pattern{regexp.MustCompile(`^[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$`), "Lower-case letters, digits and `-`, at most 63, not `-` at either end"}
+	// PlanKey names a plan of the catalogue.
+	PlanKey = Pattern{regexp.MustCompile(`^[a-z0-9_-]{1,64}$`), "Lower-case letters, digits, `_` and `-`"}
+	// Percent is a threshold of a budget.
+	Percent = Pattern{regexp.MustCompile(`^[1-9][0-9]{0,3}$`), "A whole percentage such as 80"}
 	// UserName is the name of a user.
 	UserName = Pattern{regexp.MustCompile(`^[A-Za-z0-9]([A-Za-z0-9._@-]{0,61}[A-Za-z0-9])?$`), "Letters, digits and `._@-`, at most 63"}
 	// BucketName is the name of a KV or object bucket.

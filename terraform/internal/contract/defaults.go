@@ -17,6 +17,8 @@ func (s *Server) defaults(schema string, x *exchange) map[string]any {
 		limits := s.doc.SynthObject(s.doc.Schema("AccountLimits"))
 		limits["jetstream"] = s.unlimited()
 		return map[string]any{"limits": limits, "public_key": "AAHZZFBCKGVVZX2Q5AV4QCH7TIFJ24OKOTU4DPRBTG5Y4RM5WXJCYCVF"}
+	case "Budget":
+		return map[string]any{"id": NewID("bud"), "currency": "USD", "thresholds": []any{float64(50), float64(80), float64(100)}}
 	case "Export":
 		return map[string]any{"token_required": true}
 	}

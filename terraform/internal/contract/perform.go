@@ -27,6 +27,9 @@ var pathFields = map[string]string{
 }
 
 func (s *Server) perform(x *exchange) (int, map[string]any) {
+	if status, body, ok := s.billing(x); ok {
+		return status, body
+	}
 	if status, body, ok := s.special(x); ok {
 		return status, body
 	}

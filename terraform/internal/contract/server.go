@@ -127,6 +127,7 @@ func (s *Server) seed() {
 	body := s.doc.SynthObject(s.doc.Schema("Organization"))
 	body["id"], body["name"], body["etag"] = OrganizationID, "acme", `"v1"`
 	s.put("/v1/orgs/"+OrganizationID, &record{collection: "/v1/orgs", schema: "Organization", body: body, version: 1})
+	s.seedBilling()
 }
 
 // Inject adds a fault.

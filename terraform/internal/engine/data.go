@@ -9,6 +9,7 @@ import (
 	"github.com/hashicorp/terraform-plugin-framework/datasource/schema"
 	"github.com/hashicorp/terraform-plugin-framework/diag"
 
+	"github.com/penstock/terraform-provider-penstock/internal/api"
 	"github.com/penstock/terraform-provider-penstock/internal/kind"
 )
 
@@ -22,6 +23,8 @@ type Data struct {
 	Load func(ctx context.Context, env *Env, config kind.Values) (kind.Values, error)
 	// Validate the configuration.
 	Validate func(config kind.Values) []Fault
+	// Shape changes the answer of PlainData before it is read.
+	Shape func(object api.Object) api.Object
 }
 
 type dataSource struct {
@@ -218,7 +221,8 @@ func ListOf(k *Kind, plural, doc string, extra ...kind.Attr) *Data {
 
 // PlainData reads one address with attributes as query.
 func PlainData(name, doc, address string, query map[string]string, attrs []kind.Attr) *Data {
-	load := func(ctx context.Context, env *Env, config kind.Values) (kind.Values, error) {
+	data := &Data{Name: name, Doc: doc, Attrs: attrs}
+	data.Load = func(ctx context.Context, env *Env, config kind.Values) (kind.Values, error) {
 		k := &Kind{Collection: address, Attrs: attrs}
 		refs, err := k.parents(ctx, env, config)
 		if err != nil {
@@ -238,6 +242,9 @@ func PlainData(name, doc, address string, query map[string]string, attrs []kind.
 		if err != nil {
 			return nil, err
 		}
+		if data.Shape != nil {
+			object = data.Shape(object)
+		}
 		values := kind.Read(attrs, object, config)
 		for name, value := range refs {
 			values[name] = value
@@ -249,5 +256,5 @@ func PlainData(name, doc, address string, query map[string]string, attrs []kind.
 		}
 		return values, nil
 	}
-	return &Data{Name: name, Doc: doc, Attrs: attrs, Load: load}
+	return data
 }

@@ -41,6 +41,9 @@ func (r *Resource) tryChange(ctx context.Context, config, state, plan kind.Value
 		// Subjects may be freed by another change of the same apply, and the apply deals with a version that keeps moving.
 	case code == "":
 		diagnostics.AddWarning("The change could not be tried", err.Error())
+	case code == "plan_limit_exceeded":
+		diagnostics.AddWarning("The change of "+r.kind.TypeName()+" does not fit the organisation's plan",
+			"The apply fails here, unless it first upgrades the plan or lowers another account. Order them with depends_on.\n"+err.Error())
 	case r.parentChanges(state):
 		diagnostics.AddWarning("The change of "+r.kind.TypeName()+" could not be checked",
 			"It would be refused now, but this plan also changes the account or stream that it belongs to. "+

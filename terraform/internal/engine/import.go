@@ -13,6 +13,10 @@ import (
 // Resolve turns an import id into the values that address the object. Each segment is a name or an id; segments before an id
 // may be left out, and those that the provider's defaults give.
 func (k *Kind) Resolve(ctx context.Context, env *Env, id string) (kind.Values, error) {
+	if k.Single {
+		parent, err := k.Parent.Resolve(ctx, env, id)
+		return kind.Values{"id": parent["id"], k.ParentAttr: parent["id"]}, err
+	}
 	chain := k.chain()
 	parts := strings.Split(strings.Trim(id, "/"), "/")
 	wrong := fmt.Errorf("%q is no id of a %s: write %s, each segment a name or an id, or start with an id%s",
@@ -31,7 +35,7 @@ func (k *Kind) Resolve(ctx context.Context, env *Env, id string) (kind.Values, e
 	}
 	skipped := len(chain) - len(parts)
 	refs := kind.Values{}
-	if skipped > 0 && !IsID(parts[0]) {
+	if skipped > 0 && (!IsID(parts[0]) || strings.Contains(k.Item, "{organization}")) {
 		// Only the provider's organisation and project can stand for what is left out.
 		switch above := chain[skipped-1]; {
 		case above.Name == "project" && env.Project != "":

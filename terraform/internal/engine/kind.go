@@ -32,6 +32,8 @@ type Kind struct {
 	NameField string
 	// ByName kinds are addressed by parent and name, and have no id of the API.
 	ByName bool
+	// Single kinds exist once in each organisation and always. They are ByName, have no list, and are imported by their organisation.
+	Single bool
 	// Ref is the attribute by which objects below point to this one; default the kind's name.
 	Ref string
 	// NameAttr holds the last segment of a by-name kind; default "name".
@@ -144,6 +146,9 @@ func (k *Kind) ref() string {
 
 // ImportForm is the readable id, such as "organization/project/account/stream".
 func (k *Kind) ImportForm() string {
+	if k.Single {
+		return k.Parent.ImportForm()
+	}
 	var names []string
 	for each := k; each != nil; each = each.Parent {
 		names = append([]string{each.Name}, names...)

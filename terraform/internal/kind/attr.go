@@ -32,6 +32,8 @@ const (
 	Object
 	// Objects is an ordered list of nested objects.
 	Objects
+	// Money is an amount with its currency, such as "250 USD". A kind's own functions convert it from and to the API's minor units.
+	Money
 )
 
 // Mode tells who decides an attribute's value.
@@ -122,6 +124,8 @@ type Attr struct {
 	Signed bool
 	// Check is an additional rule of one value.
 	Check Check
+	// Normalize gives the form in which the server stores a text, or each text of a set. Texts with the same form are no change.
+	Normalize func(string) string
 	// Attrs of an object.
 	Attrs []Attr
 }

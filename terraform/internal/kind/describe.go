@@ -13,6 +13,8 @@ func Describe(a Attr) string {
 		parts = append(parts, "A duration such as `\"90s\"`, `\"72h\"` or `\"3d\"`.")
 	case Size:
 		parts = append(parts, "A size such as `\"10GiB\"`, or bytes.")
+	case Money:
+		parts = append(parts, "An amount with its currency, such as `\"250.00 USD\"`.")
 	case Time:
 		parts = append(parts, "A time in RFC 3339.")
 	}

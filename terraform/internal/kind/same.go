@@ -16,11 +16,14 @@ func Same(a Attr, x, y any) bool {
 	if a.Type == Map {
 		return sameMap(x, y)
 	}
+	if a.Normalize != nil {
+		x, y = normalized(a, x), normalized(a, y)
+	}
 	if x == nil || y == nil {
 		return isEmpty(x) && isEmpty(y)
 	}
 	switch a.Type {
-	case Duration, Size, Time:
+	case Duration, Size, Time, Money:
 		return sameText(a.Type, x, y)
 	case List, Set, DurationList:
 		return sameStrings(a.Type, x, y)
@@ -36,6 +39,22 @@ func Same(a Attr, x, y any) bool {
 	}
 }
 
+func normalized(a Attr, value any) any {
+	switch v := value.(type) {
+	case string:
+		return a.Normalize(v)
+	case []any:
+		out := []any{}
+		for _, item := range v {
+			if item = normalized(a, item); !slices.Contains(out, item) {
+				out = append(out, item)
+			}
+		}
+		return out
+	}
+	return value
+}
+
 func sameText(kind Type, x, y any) bool {
 	left, okX := x.(string)
 	right, okY := y.(string)
@@ -47,6 +66,8 @@ func sameText(kind Type, x, y any) bool {
 		return quantity.SameDuration(left, right)
 	case Size:
 		return quantity.SameSize(left, right)
+	case Money:
+		return quantity.SameMoney(left, right)
 	}
 	before, errX := time.Parse(time.RFC3339, left)
 	after, errY := time.Parse(time.RFC3339, right)

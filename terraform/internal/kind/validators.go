@@ -95,6 +95,11 @@ func (r rule) fault(value string) string {
 			return fmt.Sprintf("%q is not a time in RFC 3339, such as 2027-01-31T12:00:00Z.", value)
 		}
 	}
+	if r.attr.Type == Money {
+		if _, err := quantity.ParseMoney(value); err != nil {
+			return err.Error() + "."
+		}
+	}
 	if fault := r.quantityFault(value); fault != "" {
 		return fault
 	}

@@ -35,7 +35,8 @@ var expected = map[string]string{
 	"service_account.organization": "error", "service_account.project": "error",
 	"api_token.service_account":    "replace",
 	"role_assignment.organization": "error", "role_assignment.principal": "replace", "role_assignment.email": "replace", "role_assignment.role": "replace",
-	"role_assignment.project": "replace",
+	"role_assignment.project":      "replace",
+	"billing_profile.organization": "error", "subscription.organization": "error", "budget.organization": "error",
 }
 
 // Every attribute of every kind is changed alone, and the plan does what the table says.

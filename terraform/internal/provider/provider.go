@@ -163,7 +163,9 @@ func (p *penstock) Resources(context.Context) []func() resource.Resource {
 func (p *penstock) ListResources(context.Context) []func() list.ListResource {
 	var out []func() list.ListResource
 	for _, k := range catalog.All() {
-		out = append(out, engine.NewList(k))
+		if !k.Single {
+			out = append(out, engine.NewList(k))
+		}
 	}
 	return out
 }

@@ -31,8 +31,9 @@ func configuredBefore(t *testing.T, a kind.Attr, value any) []byte {
 // Every optional attribute of every kind is deleted alone. It is taken back if it can change in place and was configured before.
 func TestEveryDeletedLineIsTakenBack(t *testing.T) {
 	server := configured(t, serve(t))
-	// The first needs the real object (see TestInactiveThresholdStays); the second is the key of a credential, which only a rotation changes.
-	elsewhere := []string{"consumer.inactive_threshold", "credential.public_key"}
+	// The first needs the real object (see TestInactiveThresholdStays); the second is the key of a credential, which only a rotation changes;
+	// the third cannot be emptied.
+	elsewhere := []string{"consumer.inactive_threshold", "credential.public_key", "billing_profile.currency"}
 	for _, k := range catalog.All() {
 		for _, a := range k.Attrs {
 			name := k.Name + "." + a.Name

@@ -1,0 +1,3 @@
+data "penstock_plans" "in_euros" {
+  currency = "EUR"
+}

@@ -1,0 +1,4 @@
+data "penstock_usage" "egress" {
+  meter    = "egress_bytes"
+  group_by = "project"
+}

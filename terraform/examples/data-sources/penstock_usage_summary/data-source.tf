@@ -1,0 +1,1 @@
+data "penstock_usage_summary" "this_month" {}

@@ -1,0 +1,3 @@
+list "penstock_budget" "all" {
+  provider = penstock
+}

@@ -1,0 +1,1 @@
+terraform import penstock_billing_profile.example 'acme'

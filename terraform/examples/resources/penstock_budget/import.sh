@@ -1,0 +1,1 @@
+terraform import penstock_budget.example 'acme/monthly'

@@ -1,0 +1,90 @@
+package catalog
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+
+	"github.com/penstock/terraform-provider-penstock/internal/api"
+	"github.com/penstock/terraform-provider-penstock/internal/check"
+	"github.com/penstock/terraform-provider-penstock/internal/engine"
+	"github.com/penstock/terraform-provider-penstock/internal/kind"
+	"github.com/penstock/terraform-provider-penstock/internal/quantity"
+)
+
+// Budget watches the charges of a month.
+var Budget = &engine.Kind{
+	Name:         "budget",
+	Doc:          "A monthly budget of an organisation or a project: mails at its thresholds, and an action when it is used up.",
+	Collection:   "/v1/orgs/{organization}/budgets",
+	Item:         "/v1/orgs/{organization}/budgets/{id}",
+	Parent:       Organization,
+	ParentAttr:   "organization",
+	NameField:    "name",
+	Identity:     []string{"organization", "id"},
+	CreateSchema: "BudgetWrite", PatchSchema: "BudgetWrite", ObjectSchema: "Budget",
+	Example: "such as acme/monthly",
+	Create:  createBudget,
+	Change:  changeBudget,
+	Shape:   func(object api.Object) api.Object { return withMoney(object, "amount", "spent", "forecast") },
+	Attrs: []kind.Attr{
+		id("`bud_…`"),
+		owner(),
+		{Name: "name", Type: kind.String, Mode: kind.Required, Normalize: oneLine, Doc: "Name"},
+		{Name: "project", Field: "project_id", Type: kind.String, Mode: kind.Optional, Check: check.ID("proj"),
+			Doc: "Counts this project's share of the usage charges and restricts its accounts only. Left out: the whole organisation"},
+		{Name: "amount", Type: kind.Money, Mode: kind.Required, Doc: "For a month, before tax, in the currency that the organisation is billed in"},
+		{Name: "thresholds", Type: kind.Set, Mode: kind.Follow, Unset: kind.ByServer, Check: check.Percent, Doc: "When a mail is sent. The server's default is `[50, 80, 100]`"},
+		unset(oneOf("action", "What happens when it is used up: only a mail, no more writes to streams, no more publishing, or no more connections",
+			"alert", "block_growth", "stop_publish", "stop_all"), "alert"),
+		addresses("recipients", "Who gets the mails"),
+		volatile(computed("spent", kind.Money, "This month so far")),
+		volatile(computed("forecast", kind.Money, "Expected for this month")),
+		volatile(computed("enforced", kind.Bool, "Whether the action is in force")),
+		createdAt(),
+		timeouts(),
+	},
+}
+
+func createBudget(ctx context.Context, env *engine.Env, k *engine.Kind, plan kind.Values, body api.Object) (*api.Answer, error) {
+	if err := writeNumbers(ctx, env, plan, body); err != nil {
+		return nil, err
+	}
+	return k.Post(ctx, env, plan, body)
+}
+
+func changeBudget(ctx context.Context, env *engine.Env, k *engine.Kind, state, plan kind.Values, _ api.Object, etag string) (*api.Answer, error) {
+	body, err := kind.Body(k.Attrs, plan)
+	if err == nil {
+		err = writeNumbers(ctx, env, plan, body)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return putWhole(ctx, env, k, state, body, etag)
+}
+
+// writeNumbers turns the amount and the thresholds of a body into the API's integers. The API takes an amount without a currency,
+// so one in another currency than the organisation's is refused here.
+func writeNumbers(ctx context.Context, env *engine.Env, plan kind.Values, body api.Object) error {
+	amount, err := quantity.ParseMoney(textOf(plan, "amount"))
+	if err != nil {
+		return err
+	}
+	profile, err := BillingProfile.Load(ctx, env, plan)
+	if err != nil {
+		return err
+	}
+	if billed := api.Text(profile.Body, "currency"); billed != amount.Currency {
+		return fmt.Errorf("the amount is in %s, but the organisation is billed in %s", amount.Currency, billed)
+	}
+	body["amount"] = amount.Minor
+	if thresholds, ok := body["thresholds"].([]any); ok {
+		numbers := make([]any, len(thresholds))
+		for i, percent := range thresholds {
+			numbers[i] = json.Number(fmt.Sprint(percent))
+		}
+		body["thresholds"] = numbers
+	}
+	return nil
+}
