@@ -96,8 +96,8 @@ class BillingApiTest extends ApiTest {
 
     @Test
     void queryIsCheckedAndTimesAreSentInUtc() {
-        Answer answer = tenant.api()
-                .get(org + "/usage?from=2026-12-01&to=2026-12-02T01:00:00+01:00&granularity= Hour&meter=");
+        Answer answer =
+                tenant.api().get(org + "/usage?from=2026-12-01&to=2026-12-02T01:00:00+01:00&granularity= Hour&meter=");
         assertThat(sent(answer).query())
                 .isEqualTo(Map.of("from", "2026-12-01T00:00:00Z", "to", "2026-12-02T00:00:00Z", "granularity", "hour"));
         Map<String, String> refused = Map.of(
@@ -109,10 +109,9 @@ class BillingApiTest extends ApiTest {
                 "/usage/estimate?storage_bytes=1.000", "storage_bytes",
                 "/subscription/preview", "plan",
                 "/invoices?cursor=x", "cursor");
-        refused.forEach((path, field) ->
-                assertThat(tenant.api().get(org + path).text("invalid_parameters.0.field"))
-                        .as(path)
-                        .isEqualTo(field));
+        refused.forEach((path, field) -> assertThat(tenant.api().get(org + path).text("invalid_parameters.0.field"))
+                .as(path)
+                .isEqualTo(field));
     }
 
     @Test
@@ -165,10 +164,14 @@ class BillingApiTest extends ApiTest {
     @Test
     void refusalOfBillingIsPassedOnAndAudited() {
         Map<String, Object> problem = Map.of(
-                "code", "plan_not_feasible",
-                "detail", "Lower the accounts first.",
-                "params", Map.of("excess", List.of(Map.of("limit", "accounts"))),
-                "errors", List.of(Map.of("field", "plan", "message", "too small")));
+                "code",
+                "plan_not_feasible",
+                "detail",
+                "Lower the accounts first.",
+                "params",
+                Map.of("excess", List.of(Map.of("limit", "accounts"))),
+                "errors",
+                List.of(Map.of("field", "plan", "message", "too small")));
         billing.on("PUT", "/orgs/[^/]+/subscription", call -> TestingBilling.json(409, problem));
 
         Answer answer = tenant.api().call("PUT", org + "/subscription", Map.of("plan", "free"), Map.of());

@@ -123,7 +123,9 @@ class ContractTest extends ApiTest {
                         .as(id + " x-permission")
                         .isEqualTo(requires == null ? "" : requires.value().code());
                 assertThat(operation.isPublic()).as(id + " public").isEqualTo(open);
-                assertThat(operation.needsSession()).as(id + " session only").isEqualTo(staff || (self != null && !self.tokens()));
+                assertThat(operation.needsSession())
+                        .as(id + " session only")
+                        .isEqualTo(staff || (self != null && !self.tokens()));
                 assertThat(operation.isStaff()).as(id + " x-staff").isEqualTo(staff);
             }
         }

@@ -52,8 +52,10 @@ class OperationMatrixTest extends ApiTest {
             Map.entry("createBudget", Set.of("project_id")),
             Map.entry("putBudget", Set.of("project_id")));
 
-    private final List<Operation> operations =
-            new Contract().operations().stream().filter(one -> !one.isPublic() && !one.isStaff()).toList();
+    private final List<Operation> operations = new Contract()
+            .operations().stream()
+                    .filter(one -> !one.isPublic() && !one.isStaff())
+                    .toList();
 
     private Tenant tenant;
     private Map<String, String> ids;
@@ -385,7 +387,9 @@ class OperationMatrixTest extends ApiTest {
             out = out.replace("{" + id.getKey() + "}", id.getValue());
         }
         assertThat(out).as("seed what " + operation.id() + " needs").doesNotContain("{");
-        return "checkPermission".equals(operation.id()) ? out + "?permission=streams:read" : out + BillingSamples.query(operation);
+        return "checkPermission".equals(operation.id())
+                ? out + "?permission=streams:read"
+                : out + BillingSamples.query(operation);
     }
 
     private static Map<String, Object> body(Operation operation, Map<String, String> ids) {

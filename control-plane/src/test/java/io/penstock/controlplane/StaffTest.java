@@ -73,13 +73,16 @@ class StaffTest extends ApiTest {
             }
             assertThat(call(new ApiClient(base), operation, Map.of()).status()).isEqualTo(401);
         });
-        assertThat(billing.calls()).filteredOn(call -> call.path().startsWith("/staff")).hasSize(1);
+        assertThat(billing.calls())
+                .filteredOn(call -> call.path().startsWith("/staff"))
+                .hasSize(1);
         assertThat(tenant.api().get("/v1/me").text("staff")).isEqualTo("false");
     }
 
     @Test
     void staffGetNoOrganisationBySigningIn() {
-        assertThat(staff.unchecked("GET", "/auth/login", null, Map.of()).status()).isEqualTo(303);
+        assertThat(staff.unchecked("GET", "/auth/login", null, Map.of()).status())
+                .isEqualTo(303);
         Answer me = staff.get("/v1/me");
         assertThat(me.text("staff")).isEqualTo("true");
         assertThat(me.body().path("organizations")).isEmpty();
@@ -90,7 +93,9 @@ class StaffTest extends ApiTest {
     void everyChangeStandsInBothLogsAndNotesInTheStaffLogOnly() {
         List<Operation> changes = operations.stream().filter(Operation::changes).toList();
         for (Operation operation : operations) {
-            assertThat(call(staff, operation, Map.of()).status()).as(operation.id()).isBetween(200, 204);
+            assertThat(call(staff, operation, Map.of()).status())
+                    .as(operation.id())
+                    .isBetween(200, 204);
         }
         Map<String, Object> suspension = Map.of("reason", "abuse", "note", "ticket 4711");
         staff.post(tenantPath + "/actions/suspend", suspension, "Idempotency-Key", "k");
@@ -104,7 +109,7 @@ class StaffTest extends ApiTest {
         List<JsonNode> tenantLog = tenantLog();
         assertThat(tenantLog.stream().map(event -> event.path("action").asText()))
                 .containsExactlyInAnyOrderElementsOf(staffLog.findValuesAsText("action"));
-        assertThat(tenantLog.toString()).contains("abuse").doesNotContain("4711", "support@staff.test", "127.0.0.1");
+        assertThat(tenantLog.toString()).contains("abuse").doesNotContain("ticket", "support@staff.test", "127.0.0.1");
     }
 
     @Test
@@ -132,7 +137,8 @@ class StaffTest extends ApiTest {
         assertThat(operations.stream().filter(Operation::changes)).allSatisfy(operation -> {
             assertThat(call(staff.without("X-CSRF-Token"), operation, Map.of()).code())
                     .isEqualTo("csrf_failed");
-            assertThat(call(staff, operation, Map.of("Origin", "http://evil.test")).code())
+            assertThat(call(staff, operation, Map.of("Origin", "http://evil.test"))
+                            .code())
                     .isEqualTo("csrf_failed");
             String unknownTenant = BillingSamples.path(operation, "org_unknown");
             assertThat(staff.call(operation.method(), unknownTenant, BillingSamples.body(operation), Map.of())

@@ -47,7 +47,8 @@ public class HttpAccountService implements AccountService {
 
     @PostConstruct
     void connect() {
-        http = new SignedHttp(new SignedRequests(url, StatementSecret.parse("penstock.statement.secret", secret), clock), json);
+        http = new SignedHttp(
+                new SignedRequests(url, StatementSecret.parse("penstock.statement.secret", secret), clock), json);
     }
 
     @Override

@@ -38,7 +38,8 @@ public class HttpBilling implements Billing {
             @ConfigProperty(name = "penstock.billing.url") Optional<URI> url,
             @ConfigProperty(name = SECRET) Optional<String> secret,
             Clock clock) {
-        requests = url.map(address -> new SignedRequests(address, StatementSecret.parse(SECRET, secret.orElse("")), clock));
+        requests = url.map(
+                address -> new SignedRequests(address, StatementSecret.parse(SECRET, secret.orElse("")), clock));
     }
 
     @Override

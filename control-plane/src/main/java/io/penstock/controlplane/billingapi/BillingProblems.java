@@ -67,7 +67,8 @@ final class BillingProblems {
         }
         return code.retryable()
                 ? problem.header(
-                        HttpHeaders.RETRY_AFTER, Objects.requireNonNullElse(answer.header(HttpHeaders.RETRY_AFTER), "5"))
+                        HttpHeaders.RETRY_AFTER,
+                        Objects.requireNonNullElse(answer.header(HttpHeaders.RETRY_AFTER), "5"))
                 : problem;
     }
 }

@@ -55,8 +55,13 @@ public class BudgetResource {
     public record BudgetWrite(
             @NotBlank @Size(max = 200) String name,
             @Size(max = 64) String projectId,
-            @NotNull @Min(1) @JsonDeserialize(using = WholeNumber.class) Long amount,
-            @JsonDeserialize(contentUsing = WholeNumber.class) List<@NotNull Long> thresholds,
+
+            @NotNull @Min(1) @JsonDeserialize(using = WholeNumber.class)
+            Long amount,
+
+            @JsonDeserialize(contentUsing = WholeNumber.class)
+            List<@NotNull Long> thresholds,
+
             @Size(max = 64) String action,
             List<@NotNull String> recipients) {
         public BudgetWrite {

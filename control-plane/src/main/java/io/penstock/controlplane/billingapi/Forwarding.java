@@ -78,6 +78,13 @@ public class Forwarding {
         return parsed(get(path, Map.of()));
     }
 
+    /** A list of plans, which is never paged. */
+    public Map<String, JsonNode> plans(String path, String caller, UriInfo uri) {
+        Billing.Call call = Billing.Call.of(new Reason(caller, "billing.read", request.requestId()), "GET", path)
+                .withQuery(new Query(uri).currency("currency").values());
+        return Map.of("data", parsed(send(call)).required("data"));
+    }
+
     /** One page of a list. Billing's cursor is sealed like those of our own lists. */
     public Paging.Page<JsonNode> list(String path, Query filters, UriInfo uri) {
         Map<String, String> query = new HashMap<>(filters.paged().values());
@@ -175,7 +182,7 @@ public class Forwarding {
         return new Reason(request.principal().userId(), action, request.requestId());
     }
 
-    static Response shown(Billing.Answer answer) {
+    private static Response shown(Billing.Answer answer) {
         return answer.status() == 204
                 ? Response.noContent().build()
                 : Response.status(answer.status())

@@ -49,8 +49,8 @@ public final class Query {
     public Query bytes(String name) {
         return take(
                 name,
-                "must be a number of bytes, at most 18 digits without a unit or separators",
-                value -> Optional.of(value).filter(digits -> digits.matches("[0-9]{1,18}")));
+                "must be a number of bytes, at most 17 digits without a unit or separators",
+                value -> Optional.of(value).filter(digits -> digits.matches("[0-9]{1,17}")));
     }
 
     public Query text(String name) {

@@ -29,13 +29,15 @@ class NodeCapacities {
             return accountService.nodes(why).stream().map(NodeCapacities::view).toList();
         } catch (UncheckedIOException away) {
             throw ProblemException.of(
-                            ErrorCode.UNAVAILABLE, "The nodes cannot be asked now: account-service or the broker is away.")
+                            ErrorCode.UNAVAILABLE,
+                            "The nodes cannot be asked now: account-service or the broker is away.")
                     .header(HttpHeaders.RETRY_AFTER, "5");
         }
     }
 
     private static StaffResource.NodeCapacity view(JsonNode node) {
-        List<String> tags = node.path("tags").valueStream().map(JsonNode::asText).toList();
+        List<String> tags =
+                node.path("tags").valueStream().map(JsonNode::asText).toList();
         return new StaffResource.NodeCapacity(
                 node.required("name").asText(),
                 Topology.zone(tags).orElse(null),

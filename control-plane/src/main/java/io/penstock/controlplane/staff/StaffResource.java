@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.billingapi.Forwarding;
 import io.penstock.controlplane.billingapi.Query;
 import io.penstock.controlplane.web.Paging;
+import io.penstock.controlplane.web.RequestInfo;
 import io.penstock.controlplane.web.Staff;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.GET;
@@ -25,12 +26,14 @@ public class StaffResource {
     private final StaffAudit audit;
     private final NodeCapacities nodes;
     private final Paging paging;
+    private final RequestInfo request;
 
-    StaffResource(Forwarding forwarding, StaffAudit audit, NodeCapacities nodes, Paging paging) {
+    StaffResource(Forwarding forwarding, StaffAudit audit, NodeCapacities nodes, Paging paging, RequestInfo request) {
         this.forwarding = forwarding;
         this.audit = audit;
         this.nodes = nodes;
         this.paging = paging;
+        this.request = request;
     }
 
     /** A change by staff. */
@@ -55,8 +58,8 @@ public class StaffResource {
     @GET
     @Staff
     @Path("/plans")
-    public Response plans(@Context UriInfo uri) {
-        return forwarding.read("/staff/plans", new Query(uri).currency("currency").values());
+    public Map<String, JsonNode> plans(@Context UriInfo uri) {
+        return forwarding.plans("/staff/plans", request.principal().userId(), uri);
     }
 
     @GET

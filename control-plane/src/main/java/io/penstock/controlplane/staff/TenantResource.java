@@ -55,19 +55,25 @@ public class TenantResource {
 
     /** Why a tenant is suspended. */
     public record SuspendRequest(
-            @NotNull @Pattern(regexp = "abuse|legal|other", message = "must be abuse, legal or other") String reason,
+            @NotNull @Pattern(regexp = "abuse|legal|other", message = "must be abuse, legal or other")
+            String reason,
+
             @NotBlank @Size(max = MAX_NOTE_CHARACTERS) String note) {}
 
     /** Why something is done. */
-    public record StaffNote(@NotBlank @Size(max = MAX_NOTE_CHARACTERS) String note) {}
+    public record StaffNote(
+            @NotBlank @Size(max = MAX_NOTE_CHARACTERS) String note) {}
 
     /** The plan to assign. */
     public record TenantPlanPut(
-            @NotBlank @Size(max = 64) String plan, @NotBlank @Size(max = MAX_NOTE_CHARACTERS) String note) {}
+            @NotBlank @Size(max = 64) String plan,
+            @NotBlank @Size(max = MAX_NOTE_CHARACTERS) String note) {}
 
     /** A limit that differs from the plan's. */
     public record LimitOverridePut(
-            @NotNull @Min(-1) @JsonDeserialize(using = WholeNumber.class) Long value,
+            @NotNull @Min(-1) @JsonDeserialize(using = WholeNumber.class)
+            Long value,
+
             String expiresAt,
             @NotBlank @Size(max = MAX_NOTE_CHARACTERS) String note) {
         LimitOverridePut inUtc() {
@@ -77,7 +83,9 @@ public class TenantResource {
 
     /** A credit to grant. */
     public record CreditCreate(
-            @NotNull @Min(1) @JsonDeserialize(using = WholeNumber.class) Long amount,
+            @NotNull @Min(1) @JsonDeserialize(using = WholeNumber.class)
+            Long amount,
+
             @NotBlank @Size(max = MAX_NOTE_CHARACTERS) String reason,
             String expiresAt) {
         CreditCreate inUtc() {
@@ -87,12 +95,16 @@ public class TenantResource {
 
     /** A bank transfer that has arrived. */
     public record MarkPaidRequest(
-            @Min(1) @JsonDeserialize(using = WholeNumber.class) Long amount,
+            @Min(1) @JsonDeserialize(using = WholeNumber.class)
+            Long amount,
+
             @NotBlank @Size(max = 200) String reference) {}
 
     /** How much to pay back. */
     public record RefundRequest(
-            @NotNull @Min(1) @JsonDeserialize(using = WholeNumber.class) Long amount,
+            @NotNull @Min(1) @JsonDeserialize(using = WholeNumber.class)
+            Long amount,
+
             @NotBlank @Size(max = MAX_NOTE_CHARACTERS) String note) {}
 
     @GET

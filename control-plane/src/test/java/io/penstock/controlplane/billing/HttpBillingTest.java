@@ -8,6 +8,10 @@ import com.sun.net.httpserver.HttpServer;
 import io.penstock.controlplane.accountservice.AccountService.Reason;
 import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.ProblemException;
+import io.penstock.statement.StatementRejectedException;
+import io.penstock.statement.StatementSecret;
+import io.penstock.statement.StatementSigner;
+import io.penstock.statement.StatementVerifier;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,6 +19,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +42,8 @@ class HttpBillingTest {
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Semaphore hanging = new Semaphore(0);
     private final Semaphore released = new Semaphore(0);
+    private final StatementVerifier verifier =
+            new StatementVerifier("control-plane", StatementSecret.parse("secret", SECRET), PATIENCE, PATIENCE);
     private HttpServer server;
     private HttpBilling billing;
 
@@ -57,9 +64,18 @@ class HttpBillingTest {
         threads.close();
     }
 
-    /** Echoes the address. For a path that ends in "hang" it sends the headers and then waits. */
+    /** Checks the statement and echoes the address. For a path that ends in "hang" it sends the headers and then waits. */
     private void answer(HttpExchange exchange) throws IOException {
         try (exchange) {
+            URI address = exchange.getRequestURI();
+            verifier.verify(
+                    exchange.getRequestHeaders().getFirst(StatementSigner.HEADER),
+                    new StatementVerifier.Request(
+                            exchange.getRequestMethod(),
+                            address.getRawPath(),
+                            address.getRawQuery(),
+                            exchange.getRequestBody().readAllBytes()),
+                    Instant.now());
             exchange.getResponseHeaders().add("ETag", "\"v1\"");
             exchange.sendResponseHeaders(409, 0);
             if (exchange.getRequestURI().getPath().endsWith("hang")) {
@@ -68,11 +84,13 @@ class HttpBillingTest {
                 released.acquireUninterruptibly();
             }
             exchange.getResponseBody().write(exchange.getRequestURI().toString().getBytes(StandardCharsets.UTF_8));
+        } catch (StatementRejectedException refused) {
+            throw new IOException(refused);
         }
     }
 
     @Test
-    void queryIsEncodedAndAnyStatusIsReturned() {
+    void callIsSignedItsQueryEncodedAndAnyStatusIsReturned() {
         Billing.Answer answer = billing.call(get("/staff/tenants").withQuery(Map.of("query", "a&b=Ł +#")));
         assertThat(answer.status()).isEqualTo(409);
         assertThat(answer.header("ETag")).isEqualTo("\"v1\"");
@@ -112,7 +130,8 @@ class HttpBillingTest {
 
     @Test
     void urlWithoutASecretIsRefusedByName() {
-        Optional<URI> url = Optional.of(URI.create("http://127.0.0.1:" + server.getAddress().getPort()));
+        Optional<URI> url =
+                Optional.of(URI.create("http://127.0.0.1:" + server.getAddress().getPort()));
         assertThatThrownBy(() -> new HttpBilling(url, Optional.empty(), Clock.systemUTC()))
                 .hasMessageContaining("penstock.billing.secret");
     }

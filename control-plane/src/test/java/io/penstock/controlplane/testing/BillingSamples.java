@@ -15,8 +15,8 @@ public final class BillingSamples {
     /** The ETag of every sample. */
     public static final String ETAG = "\"v1\"";
     /** A value for each path parameter of billing's objects. */
-    public static final Map<String, String> IDS = Map.of(
-            "invoice", "inv_1", "line", "1", "budget", "bud_1", "credit", "cred_1", "limit", "connections");
+    public static final Map<String, String> IDS =
+            Map.of("invoice", "inv_1", "line", "1", "budget", "bud_1", "credit", "cred_1", "limit", "connections");
 
     private static final Contract CONTRACT = new Contract();
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
@@ -93,7 +93,8 @@ public final class BillingSamples {
                     : new Billing.Answer(200, Map.of(), "file".getBytes(StandardCharsets.UTF_8));
         }
         ObjectNode body = (ObjectNode) sample(content.at("/application~1json/schema"));
-        if (body.remove("page") != null) {
+        if (body.has("data")) {
+            body.remove("page");
             body.putNull("next_cursor");
         }
         return new Billing.Answer(
@@ -119,7 +120,8 @@ public final class BillingSamples {
             case "array" -> NODES.arrayNode().add(sample(schema.get("items")));
             case "integer" -> NODES.numberNode(1);
             case "boolean" -> NODES.booleanNode(false);
-            default -> NODES.textNode("date-time".equals(schema.path("format").asText()) ? "2026-12-01T00:00:00Z" : "1");
+            default ->
+                NODES.textNode("date-time".equals(schema.path("format").asText()) ? "2026-12-01T00:00:00Z" : "1");
         };
     }
 }
