@@ -8,10 +8,17 @@ import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.Objects;
 import java.util.Optional;
+import org.apache.fontbox.FontBoxFont;
 import org.apache.fontbox.ttf.CmapLookup;
 import org.apache.fontbox.ttf.TTFParser;
 import org.apache.fontbox.ttf.TrueTypeFont;
 import org.apache.pdfbox.io.RandomAccessReadBuffer;
+import org.apache.pdfbox.pdmodel.font.CIDFontMapping;
+import org.apache.pdfbox.pdmodel.font.FontMapper;
+import org.apache.pdfbox.pdmodel.font.FontMappers;
+import org.apache.pdfbox.pdmodel.font.FontMapping;
+import org.apache.pdfbox.pdmodel.font.PDCIDSystemInfo;
+import org.apache.pdfbox.pdmodel.font.PDFontDescriptor;
 
 /** The fonts of the PDF, and which characters they can print. */
 final class Fonts {
@@ -46,6 +53,35 @@ final class Fonts {
                 && Character.getType(codePoint) != Character.FORMAT
                 && direction != Character.DIRECTIONALITY_RIGHT_TO_LEFT
                 && direction != Character.DIRECTIONALITY_RIGHT_TO_LEFT_ARABIC;
+    }
+
+    /**
+     * The layout library opens PDF's standard fonts although no page uses them. Left alone, PDFBox would then scan the
+     * machine's fonts, write a cache into the home directory and warn on every document.
+     */
+    static void ignoreSystemFonts() {
+        TrueTypeFont font;
+        try {
+            font = new TTFParser().parse(new RandomAccessReadBuffer(shipped("DejaVuSans.ttf")));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        FontMappers.set(new FontMapper() {
+            @Override
+            public FontMapping<TrueTypeFont> getTrueTypeFont(String name, PDFontDescriptor descriptor) {
+                return new FontMapping<>(font, false);
+            }
+
+            @Override
+            public FontMapping<FontBoxFont> getFontBoxFont(String name, PDFontDescriptor descriptor) {
+                return new FontMapping<>(font, false);
+            }
+
+            @Override
+            public CIDFontMapping getCIDFont(String name, PDFontDescriptor descriptor, PDCIDSystemInfo system) {
+                return new CIDFontMapping(null, font, false);
+            }
+        });
     }
 
     private static BitSet characters(byte[] file) throws IOException {

@@ -28,7 +28,7 @@ final class InvoicePage {
             .lines { -fs-table-paginate: paginate; }
             .lines td, .lines th { padding: 1.5mm 0; border-bottom: 0.4pt solid #bbb; }
             .lines .number, .sums .number { text-align: right; padding-right: 0; }
-            .sums { width: 52%; margin-left: 48%; page-break-inside: avoid; }
+            .sums { page-break-inside: avoid; }
             .total td { font-size: 11pt; padding-top: 1.5mm; }
             .note { margin-bottom: 4mm; page-break-inside: avoid; }
             """;
@@ -115,7 +115,7 @@ final class InvoicePage {
     }
 
     private void sums() {
-        out.tags("<table class='sums'>");
+        out.tags("<table class='sums'><colgroup><col style='width: 50%'/><col/><col/></colgroup>");
         sum("", "Subtotal", invoice.subtotal());
         sum("", invoice.taxRate() == null ? "Tax" : "Tax (" + invoice.taxRate() + "%)", invoice.tax());
         if (invoice.creditsApplied() != 0) {
@@ -126,7 +126,7 @@ final class InvoicePage {
     }
 
     private void sum(String cssClass, String name, long amount) {
-        out.tags("<tr class='" + cssClass + "'>")
+        out.tags("<tr class='" + cssClass + "'><td></td>")
                 .element("td", "", name)
                 .element("td", "number", Money.format(amount, invoice.currency()))
                 .tags("</tr>");

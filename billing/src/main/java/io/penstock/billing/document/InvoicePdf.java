@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 final class InvoicePdf {
     static {
         XRLog.setLoggingEnabled(false);
+        Fonts.ignoreSystemFonts();
     }
 
     private final Fonts fonts;

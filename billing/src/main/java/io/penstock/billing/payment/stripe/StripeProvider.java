@@ -114,7 +114,15 @@ public final class StripeProvider implements CardProvider {
 
     @Override
     public Optional<Card> readCard(String cardId) {
-        PaymentMethod method = call(() -> client.v1().paymentMethods().retrieve(cardId));
+        PaymentMethod method;
+        try {
+            method = client.v1().paymentMethods().retrieve(cardId);
+        } catch (StripeException e) {
+            if ("resource_missing".equals(e.getCode())) {
+                return Optional.empty();
+            }
+            throw new ProviderException(StripeCharges.describe(e));
+        }
         if (method.getCustomer() == null || method.getCard() == null) {
             return Optional.empty();
         }
