@@ -15,7 +15,7 @@ import java.util.Optional;
 /** Starts payments: for an upgrade, for an open invoice, and for a bank transfer that staff have seen. */
 @ApplicationScoped
 public class Payments {
-    /** Bounds the use of our account for testing stolen cards. */
+    /** Bounds the use of our account for testing stolen cards. Cancelled charges do not count. */
     static final int MAX_FAILED_PER_DAY = 10;
 
     private final Transactions transactions;
@@ -206,7 +206,7 @@ public class Payments {
         long failed = sql.first(
                         """
                         select count(*) from payment
-                        where org_id = ? and kind <> 'AUTOMATIC' and state = 'FAILED' and created_at > ?
+                        where org_id = ? and kind <> 'AUTOMATIC' and failure_code <> 'cancelled' and created_at > ?
                         """,
                         row -> row.getLong(1),
                         orgId,

@@ -55,7 +55,9 @@ public class TenantResource {
             @QueryParam("state") String state,
             @QueryParam("cursor") String cursor,
             @QueryParam("limit") Integer limit) {
-        return transactions.worker(() -> tenants.list(query, state, cursor, Page.limit(limit)));
+        Page<String> ids = transactions.worker(() -> tenants.search(query, state, cursor, Page.limit(limit)));
+        // In one transaction, every query would check the entities of all earlier rows for changes.
+        return new Page<>(ids.data().stream().map(this::show).toList(), ids.nextCursor());
     }
 
     @GET
@@ -115,6 +117,10 @@ public class TenantResource {
 
     private Tenants.Tenant changeAndShow(String org, Runnable work) {
         change(org, work);
+        return show(org);
+    }
+
+    private Tenants.Tenant show(String org) {
         return transactions.tenant(org, () -> tenants.get(org));
     }
 

@@ -83,8 +83,8 @@ class Tenants {
         this.credits = credits;
     }
 
-    /** Newest first. One query chooses the page; amounts are computed only for its rows. */
-    Page<Tenant> list(String query, String state, String cursor, int limit) {
+    /** The ids of the matching tenants, newest first. */
+    Page<String> search(String query, String state, String cursor, int limit) {
         StringBuilder select = new StringBuilder("select org_id from customer c where true");
         List<Object> arguments = new ArrayList<>();
         String text = Texts.line("query", query, MAX_QUERY_LENGTH);
@@ -101,14 +101,13 @@ class Tenants {
             arguments.add(cursor);
         }
         arguments.add(limit + 1);
-        Page<String> ids = Page.of(
+        return Page.of(
                 sql.list(
                         select + " order by created_at desc, org_id desc limit ?",
                         row -> row.getString(1),
                         arguments.toArray()),
                 limit,
                 id -> id);
-        return new Page<>(ids.data().stream().map(this::get).toList(), ids.nextCursor());
     }
 
     /** A regular expression for exactly this text in any case. ILIKE would depend on the database's locale. */
