@@ -8,10 +8,12 @@ import io.penstock.billing.store.Transactions;
 import io.penstock.billing.subscription.MonthClose;
 import io.quarkus.scheduler.Scheduled;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.jboss.logging.Logger;
 
 /**
@@ -34,7 +36,7 @@ public class InvoiceRun {
     private final Transactions transactions;
     private final Sql sql;
     private final BillingClock clock;
-    private final IntakeProgress intake;
+    private final Predicate<Instant> intakeCaughtUpTo;
     private final MonthClose monthClose;
 
     private volatile Instant waitingSince;
@@ -43,11 +45,16 @@ public class InvoiceRun {
     /** Numbers of organisations. */
     public record Result(int closed, int failed) {}
 
+    @Inject
     InvoiceRun(Transactions transactions, Sql sql, BillingClock clock, IntakeProgress intake, MonthClose monthClose) {
+        this(transactions, sql, clock, intake::caughtUpTo, monthClose);
+    }
+
+    InvoiceRun(Transactions transactions, Sql sql, BillingClock clock, Predicate<Instant> intakeCaughtUpTo, MonthClose monthClose) {
         this.transactions = transactions;
         this.sql = sql;
         this.clock = clock;
-        this.intake = intake;
+        this.intakeCaughtUpTo = intakeCaughtUpTo;
         this.monthClose = monthClose;
     }
 
@@ -105,7 +112,7 @@ public class InvoiceRun {
                 waitingSince = null;
                 return Optional.empty();
             }
-            if (intake.caughtUpTo(MonthClose.dueAt(last))) {
+            if (intakeCaughtUpTo.test(MonthClose.dueAt(last))) {
                 waitingSince = null;
                 return Optional.of(last);
             }
@@ -117,7 +124,7 @@ public class InvoiceRun {
         });
     }
 
-    static boolean hasWaitedEnough(BillingPeriod month, Instant since, Instant now) {
+    private static boolean hasWaitedEnough(BillingPeriod month, Instant since, Instant now) {
         return !now.isBefore(MonthClose.dueAt(month).plus(MAX_WAIT_FOR_INTAKE))
                 && !now.isBefore(since.plus(MIN_WAIT_FOR_INTAKE));
     }

@@ -57,8 +57,8 @@ public record RatedUsage(
     }
 
     /**
-     * For a part of a month, a sum gets that part of its allowance. Connections are a level: they keep the whole
-     * allowance and cost that part of the price.
+     * For a part of a month, a sum gets that part of its allowance and tiers. Connections are a level: they keep the
+     * whole allowance and cost that part of the price.
      */
     private static RatedUsage rate(
             Phase phase, Item item, List<Interval> windows, BigInteger raw, long seconds, String currency) {
@@ -70,9 +70,10 @@ public record RatedUsage(
         BigDecimal denominator = rawPerUnit.multiply(month);
 
         BigDecimal used = new BigDecimal(raw).multiply(month);
-        BigDecimal included = terms.included().multiply(rawPerUnit).multiply(level ? month : part);
+        BigDecimal share = rawPerUnit.multiply(level ? month : part);
+        BigDecimal included = terms.included().multiply(share);
         BigDecimal price = phase.chargeable()
-                ? UsagePrice.of(terms, currency, used.subtract(included), denominator)
+                ? UsagePrice.of(terms, currency, used.subtract(included), share, denominator)
                 : BigDecimal.ZERO;
         long amount = Money.round(price.multiply(level ? part : month), denominator.multiply(month), currency);
         return new RatedUsage(

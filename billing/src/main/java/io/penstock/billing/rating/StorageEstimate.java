@@ -32,6 +32,6 @@ public record StorageEstimate(
     }
 
     private static long price(MeterTerms terms, String currency, BigDecimal excess) {
-        return Money.round(UsagePrice.of(terms, currency, excess, BigDecimal.ONE), currency);
+        return Money.round(UsagePrice.of(terms, currency, excess, BigDecimal.ONE, BigDecimal.ONE), currency);
     }
 }

@@ -12,36 +12,40 @@ import java.math.RoundingMode;
 final class UsagePrice {
     private UsagePrice() {}
 
-    /** The price, in major units times {@code denominator}, of {@code excess / denominator} units. */
-    static BigDecimal of(MeterTerms terms, String currency, BigDecimal excess, BigDecimal denominator) {
+    /**
+     * The price, in major units times {@code denominator}, of {@code excess / denominator} units.
+     *
+     * @param share the part of each tier's bound that applies, times {@code denominator}
+     */
+    static BigDecimal of(MeterTerms terms, String currency, BigDecimal excess, BigDecimal share, BigDecimal denominator) {
         if (!terms.priced() || excess.signum() <= 0) {
             return BigDecimal.ZERO;
         }
         BigDecimal firstPrice = terms.tiers().getFirst().unitPrices().get(currency);
         return switch (terms.pricing()) {
             case PER_UNIT -> excess.multiply(firstPrice);
-            case GRADUATED -> graduated(terms, currency, excess, denominator);
-            case VOLUME -> excess.multiply(tierOf(terms, excess, denominator).unitPrices().get(currency));
+            case GRADUATED -> graduated(terms, currency, excess, share);
+            case VOLUME -> excess.multiply(tierOf(terms, excess, share).unitPrices().get(currency));
             case PACKAGE -> excess.divide(terms.packageSize().multiply(denominator), 0, RoundingMode.CEILING)
                     .multiply(firstPrice)
                     .multiply(denominator);
         };
     }
 
-    private static BigDecimal graduated(MeterTerms terms, String currency, BigDecimal excess, BigDecimal denominator) {
+    private static BigDecimal graduated(MeterTerms terms, String currency, BigDecimal excess, BigDecimal share) {
         BigDecimal price = BigDecimal.ZERO;
         BigDecimal priced = BigDecimal.ZERO;
         for (Tier tier : terms.tiers()) {
-            BigDecimal upTo = tier.upTo() == null ? excess : excess.min(tier.upTo().multiply(denominator));
+            BigDecimal upTo = tier.upTo() == null ? excess : excess.min(tier.upTo().multiply(share));
             price = price.add(upTo.subtract(priced).multiply(tier.unitPrices().get(currency)));
             priced = upTo;
         }
         return price;
     }
 
-    private static Tier tierOf(MeterTerms terms, BigDecimal excess, BigDecimal denominator) {
+    private static Tier tierOf(MeterTerms terms, BigDecimal excess, BigDecimal share) {
         return terms.tiers().stream()
-                .filter(tier -> tier.upTo() == null || excess.compareTo(tier.upTo().multiply(denominator)) <= 0)
+                .filter(tier -> tier.upTo() == null || excess.compareTo(tier.upTo().multiply(share)) <= 0)
                 .findFirst()
                 .orElseThrow();
     }
