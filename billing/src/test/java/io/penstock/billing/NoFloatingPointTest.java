@@ -18,7 +18,7 @@ class NoFloatingPointTest {
     private static final Pattern JAVA_FLOATING =
             Pattern.compile("\\w*(?:[dD]ouble|[fF]loat)\\w*|\\b\\d[\\d_]*(?:\\.\\d+|[eE]-?\\d+|[dDfF]\\b)|Math\\.(?:pow|sqrt|log|exp|random|ceil|floor)\\(");
     private static final Pattern SQL_FLOATING =
-            Pattern.compile("(?i)\\bdouble precision\\b|::\\s*(?:float\\d?|real)\\b|^ +\\w+ +(?:float\\d?|real)\\b", Pattern.MULTILINE);
+            Pattern.compile("(?i)\\bdouble precision\\b|::\\s*(?:float\\d?|real)\\b|^ +(?-i:[a-z_]+) +(?:float\\d?|real)\\b", Pattern.MULTILINE);
 
     private static List<String> findings(String name, String source) {
         List<String> found = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.penstock.billing.catalog;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +11,7 @@ public record PlanView(
         int version,
         String name,
         String description,
+        @JsonProperty("default") boolean isDefault,
         String currency,
         long price,
         int trialDays,
@@ -27,12 +29,13 @@ public record PlanView(
 
     public record TierView(String upTo, String unitPrice) {}
 
-    public static PlanView of(PlanVersion plan, String currency) {
+    public static PlanView of(PriceBook book, PlanVersion plan, String currency) {
         return new PlanView(
                 plan.key(),
                 plan.version(),
                 plan.name(),
                 plan.description(),
+                plan.key().equals(book.defaultPlan()),
                 currency,
                 plan.price(currency),
                 plan.trialDays(),

@@ -6,6 +6,8 @@ import io.penstock.billing.customer.Customer;
 import io.penstock.billing.customer.Customers;
 import io.penstock.billing.invoice.Issuer;
 import io.penstock.billing.money.BillingPeriod;
+import io.penstock.billing.payment.Payments;
+import io.penstock.billing.payment.UpfrontCharge;
 import io.penstock.billing.rating.Interval;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.web.Etags;
@@ -25,6 +27,7 @@ public class PlanChanges {
     private final PlanSchedule schedule;
     private final Quotes quotes;
     private final Issuer issuer;
+    private final Payments payments;
 
     PlanChanges(
             Transactions transactions,
@@ -33,7 +36,8 @@ public class PlanChanges {
             Subscriptions subscriptions,
             PlanSchedule schedule,
             Quotes quotes,
-            Issuer issuer) {
+            Issuer issuer,
+            Payments payments) {
         this.transactions = transactions;
         this.catalog = catalog;
         this.customers = customers;
@@ -41,6 +45,7 @@ public class PlanChanges {
         this.schedule = schedule;
         this.quotes = quotes;
         this.issuer = issuer;
+        this.payments = payments;
     }
 
     /**
@@ -63,9 +68,36 @@ public class PlanChanges {
         }
     }
 
-    /** A tenant's choice, in transactions of its own. {@code ifMatch} may be null. */
+    /**
+     * A tenant's choice, in transactions of its own. A card is charged between two of them, and a charge that the
+     * second one does not apply goes back to the card. {@code ifMatch} may be null.
+     */
     void choose(String orgId, String planKey, String ifMatch, Instant now) {
-        transactions.change(orgId, () -> apply(orgId, accepted(orgId, planKey, ifMatch, now), now));
+        Quote first = transactions.change(orgId, () -> {
+            Quote quote = accepted(orgId, planKey, ifMatch, now);
+            if (quote.dueNow() <= 0) {
+                apply(orgId, quote, now);
+            }
+            return quote;
+        });
+        if (first.dueNow() <= 0) {
+            return;
+        }
+        UpfrontCharge charge = payments.chargeUpfront(orgId, first.dueNow(), "Upgrade to " + first.target().name());
+        if (charge instanceof UpfrontCharge.Refused refused) {
+            throw Problem.of(402, "payment_failed", refused.detail());
+        }
+        transactions.change(orgId, () -> {
+            Quote quote = accepted(orgId, planKey, ifMatch, now);
+            if (quote.action() != Quote.Action.KEEP && quote.dueNow() != first.dueNow()) {
+                throw Problem.conflict("The price changed during the upgrade. Look at the preview and try again.");
+            }
+            Optional<String> invoiceId = apply(orgId, quote, now);
+            if (charge instanceof UpfrontCharge.Paid paid && invoiceId.isPresent()) {
+                payments.applyUpfront(orgId, paid.paymentId(), invoiceId.get());
+            }
+            return null;
+        });
     }
 
     private Quote accepted(String orgId, String planKey, String ifMatch, Instant now) {

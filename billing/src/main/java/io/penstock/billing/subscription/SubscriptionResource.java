@@ -131,7 +131,7 @@ public class SubscriptionResource {
         SubscriptionRow row = schedule.advance(customer, now);
         BillingPeriod period = BillingPeriod.of(now);
         return new View(
-                PlanView.of(subscriptions.plan(row), customer.currency),
+                PlanView.of(catalog.current(), subscriptions.plan(row), customer.currency),
                 row.trialEndsAt == null ? "active" : "trialing",
                 period.start(),
                 period.end(),

@@ -75,6 +75,7 @@ class CatalogTest extends BillingTest {
         JsonNode data = api().get("/plans?currency=jpy").expect(200).get("data");
 
         assertThat(data.findValuesAsText("key")).containsExactly("free", "developer", "pro");
+        assertThat(data.findValuesAsText("default")).containsExactly("true", "false", "false");
         assertThat(data.at("/2/price").asLong()).isEqualTo(30_000);
         assertThat(data.at("/2/meters/0").toString()).isEqualTo("""
                 {"meter":"egress_bytes","unit":"GB","included":"1000","capped":false,"pricing":"graduated",\

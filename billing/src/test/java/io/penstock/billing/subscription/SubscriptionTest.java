@@ -206,6 +206,19 @@ class SubscriptionTest extends InvoicingTest {
     }
 
     @Test
+    void overrideCountsWhileItLasts() {
+        Org org = customer("developer", "US");
+        use(org, 2, Map.of("accounts", 8L));
+        String override = "{\"value\":8,\"expires_at\":\"" + day(month, 20) + "\",\"note\":\"Migration\"}";
+        api().put("/staff/tenants/" + org.id() + "/overrides/accounts", override).expect(200);
+
+        assertThat(choose(org, "free").expect(200).at("/scheduled/excess")).isEmpty();
+
+        assertThat(planAt(org, month.end())).isEqualTo("developer 1");
+        assertThat(subscription(org).at("/scheduled/excess/0/limit").asText()).isEqualTo("accounts");
+    }
+
+    @Test
     void presentPlanWithdrawsACancellation() {
         Org org = customer("developer", "US");
         choose(org, "free").expect(200);
