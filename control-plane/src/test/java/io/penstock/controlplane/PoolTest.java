@@ -112,7 +112,9 @@ class PoolTest extends PlanTest {
                         .code())
                 .isEqualTo("validation_failed");
         assertExceeds(createAccount(tenant, "nothing-left", Map.of()), "connections");
-        assertExceeds(createAccount(tenant, "no-streams", Map.of("connections", 0, "jetstream", Map.of("storage_bytes", 1))), "storage_bytes");
+        assertExceeds(
+                createAccount(tenant, "no-streams", Map.of("connections", 0, "jetstream", Map.of("storage_bytes", 1))),
+                "storage_bytes");
     }
 
     @Test
@@ -121,9 +123,10 @@ class PoolTest extends PlanTest {
         Answer refused = createAccount(tenant, "big", storage(6 * GIB));
         assertThat(refused.status()).isEqualTo(409);
         assertThat(refused.text("detail"))
-                .isEqualTo("The Free plan allows 15 GiB of storage for all accounts together, counting every replica. This account"
-                        + " would take 6 GiB, but the others take 10 GiB, which leaves 5 GiB. Ask for less, lower another"
-                        + " account's limit, or move to a larger plan.");
+                .isEqualTo(
+                        "The Free plan allows 15 GiB of storage for all accounts together, counting every replica. This account"
+                                + " would take 6 GiB, but the others take 10 GiB, which leaves 5 GiB. Ask for less, lower another"
+                                + " account's limit, or move to a larger plan.");
         assertThat(refused.body().path("params").toString())
                 .isEqualTo("{\"limit\":\"storage_bytes\",\"allowed\":%d,\"used\":%d,\"requested\":%d,\"plan\":\"free\"}"
                         .formatted(15 * GIB, 10 * GIB, 6 * GIB));
@@ -185,7 +188,8 @@ class PoolTest extends PlanTest {
     void concurrentRaiseCreationAndRestoreShareOneRest() throws Exception {
         Tenant tenant = Tenant.signedUp(base, "rest");
         allow(tenant, "accounts", 10);
-        String deleted = succeeded(createAccount(tenant, "deleted", storage(3 * GIB))).text("id");
+        String deleted =
+                succeeded(createAccount(tenant, "deleted", storage(3 * GIB))).text("id");
         succeeded(tenant.api().delete("/v1/accounts/" + deleted, "If-Match", "*"));
         String other = succeeded(createAccount(tenant, "other", storage(0))).text("id");
 
@@ -202,9 +206,8 @@ class PoolTest extends PlanTest {
     @Test
     void invitationHoldsItsSeatUntilItExpires() throws Exception {
         Tenant tenant = Tenant.signedUp(base, "seats");
-        List<Answer> invited = IntStream.range(0, 4)
-                .mapToObj(i -> succeeded(invite(tenant)))
-                .toList();
+        List<Answer> invited =
+                IntStream.range(0, 4).mapToObj(i -> succeeded(invite(tenant))).toList();
         String expired = invited.getFirst().text("id");
         PostgresResource.force("update invitation set expires_at = now() - interval '1 day',"
                 + " last_sent_at = now() - interval '8 days' where id = '" + expired + "'");
@@ -245,7 +248,8 @@ class PoolTest extends PlanTest {
     void whatIsTakenBeforeTheBrokerHasTheLowerLimitStaysHeld() {
         Tenant tenant = Tenant.signedUp(base, "late");
         accountService.down(true);
-        succeeded(setLimits(tenant, tenant.account(), Map.of("jetstream", Map.of("storage_bytes", 0, "memory_bytes", 0))));
+        succeeded(setLimits(
+                tenant, tenant.account(), Map.of("jetstream", Map.of("storage_bytes", 0, "memory_bytes", 0))));
         Answer early = createAccount(tenant, "early", storage(6 * GIB));
         assertExceeds(early, "storage_bytes");
         assertThat(early.text("detail")).contains("lowered still hold 10 GiB");
@@ -285,7 +289,8 @@ class PoolTest extends PlanTest {
     @Test
     void limitsMoveToTiersWithoutABlockWhereThePoolHoldsBoth() {
         Tenant tenant = Tenant.signedUp(base, "roomy");
-        List.of("storage_bytes", "memory_bytes", "streams", "consumers").forEach(limit -> allow(tenant, limit, 100 * GIB));
+        List.of("storage_bytes", "memory_bytes", "streams", "consumers")
+                .forEach(limit -> allow(tenant, limit, 100 * GIB));
         accountService.down(true);
         succeeded(setLimits(tenant, tenant.account(), tiers(0, 5 * GIB)));
         assertThat(used(tenant, "storage_bytes")).isEqualTo(25 * GIB);
@@ -375,8 +380,9 @@ class PoolTest extends PlanTest {
 
     /** Creates the stream S as a client would, past the control plane. */
     private void reserve(Tenant tenant, long bytes, int replicas) {
-        String config = "{\"name\":\"S\",\"subjects\":[\"s\"],\"storage\":\"file\",\"max_bytes\":%d,\"num_replicas\":%d}"
-                .formatted(bytes, replicas);
+        String config =
+                "{\"name\":\"S\",\"subjects\":[\"s\"],\"storage\":\"file\",\"max_bytes\":%d,\"num_replicas\":%d}"
+                        .formatted(bytes, replicas);
         broker.request(tenant.account(), "$JS.API.STREAM.CREATE.S", config.getBytes(StandardCharsets.UTF_8));
     }
 

@@ -130,7 +130,8 @@ class RowLevelSecurityTest extends ApiTest {
                     .isZero();
             assertThat(count(statement, "entitlement", "true")).isOne();
             assertThat(count(statement, "directory_task", "true")).isOne();
-            assertThat(statement.executeUpdate("update entitlement_feed set default_plan = null")).isZero();
+            assertThat(statement.executeUpdate("update entitlement_feed set default_plan = null"))
+                    .isZero();
             assertThat(statement.executeUpdate("delete from broker_user where org_id = '" + two.org() + "'"))
                     .isZero();
             refused(

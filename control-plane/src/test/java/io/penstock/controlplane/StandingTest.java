@@ -31,8 +31,8 @@ import org.junit.jupiter.api.Test;
 @TestProfile(QuickProfile.class)
 class StandingTest extends PlanTest {
     /** With every read and all of billing, this is what a suspended organisation may do. */
-    private static final Pattern WHILE_SUSPENDED = Pattern.compile("(?!deleteRevocation)(delete|revoke|remove|purge).*"
-            + "|createRevocation|declineOffer|dismissOnboarding");
+    private static final Pattern WHILE_SUSPENDED = Pattern.compile(
+            "(?!deleteRevocation)(delete|revoke|remove|purge).*" + "|createRevocation|declineOffer|dismissOnboarding");
 
     private static final Pattern ALSO_WHILE_RESTRICTED =
             Pattern.compile("(update|rotate).*|(pause|resume|reset|unpin)Consumer|deleteRevocation");
@@ -73,7 +73,8 @@ class StandingTest extends PlanTest {
     private static void assertRefused(Tenant tenant, Map<String, String> ids, String code, Predicate<String> refused) {
         List<Contract.Operation> operations = new Contract()
                 .operations().stream()
-                        .filter(one -> one.changes() && !one.isPublic() && !one.path().startsWith("/v1/staff/"))
+                        .filter(one ->
+                                one.changes() && !one.isPublic() && !one.path().startsWith("/v1/staff/"))
                         .filter(one -> !OF_NO_ORGANISATION.contains(one.id()))
                         .toList();
         assertThat(operations).hasSizeGreaterThan(70).allSatisfy(operation -> {
@@ -84,7 +85,9 @@ class StandingTest extends PlanTest {
                     .unchecked(
                             operation.method(),
                             path,
-                            "DELETE".equals(operation.method()) ? null : Map.of("organization_id", tenant.org(), "x", 1),
+                            "DELETE".equals(operation.method())
+                                    ? null
+                                    : Map.of("organization_id", tenant.org(), "x", 1),
                             Map.of("If-Match", "\"stale\""));
             boolean expected = !operation.permission().startsWith("billing:") && refused.test(operation.id());
             assertThat(code.equals(answer.code()))
@@ -97,16 +100,30 @@ class StandingTest extends PlanTest {
         ApiClient api = tenant.api();
         String org = "/v1/orgs/" + tenant.org();
         Map<String, String> ids = new HashMap<>(Map.of(
-                "org", tenant.org(), "project", tenant.project(), "account", tenant.account(), "group", tenant.group()));
-        ids.put("user", api.post(tenant.accountPath() + "/users", Map.of("name", "u")).text("id"));
+                "org",
+                tenant.org(),
+                "project",
+                tenant.project(),
+                "account",
+                tenant.account(),
+                "group",
+                tenant.group()));
+        ids.put(
+                "user",
+                api.post(tenant.accountPath() + "/users", Map.of("name", "u")).text("id"));
         ResourceSeeds.add(tenant, bean(TestingBroker.class), ids);
         tenant.token("viewer", "*");
         ids.put("service_account", api.get(org + "/service-accounts").text("data.0.id"));
         ids.put("token", api.get(org + "/tokens").text("data.0.id"));
         ids.put("assignment", api.get(org + "/role-assignments").text("data.0.id"));
-        ids.put("invitation", api.post(org + "/invitations", Map.of("email", "g@standing.test", "role", "viewer")).text("id"));
+        ids.put(
+                "invitation",
+                api.post(org + "/invitations", Map.of("email", "g@standing.test", "role", "viewer"))
+                        .text("id"));
         Map<String, Object> token = Map.of("name", "p", "scopes", List.of("*"), "organization_id", tenant.org());
-        ids.put("personal", api.post("/v1/me/tokens", token, "Idempotency-Key", "k").text("token.id"));
+        ids.put(
+                "personal",
+                api.post("/v1/me/tokens", token, "Idempotency-Key", "k").text("token.id"));
         return ids;
     }
 

@@ -235,7 +235,8 @@ public class Invitations {
                     pool.lock(org);
                     InvitationEntity row = invitations.lockedBySecret(hash).orElseThrow(ProblemException::notFound);
                     requireOpen(row.state(clock.instant()), false);
-                    if (!"active".equals(organizations.findById(org).state) || pool.standing(org).suspended()) {
+                    if (!"active".equals(organizations.findById(org).state)
+                            || pool.standing(org).suspended()) {
                         throw ProblemException.of(ErrorCode.STATE_CONFLICT, "The organisation is not active.");
                     }
                     return work.apply(row, org);

@@ -81,7 +81,8 @@ public class AccountChanges {
         JsonNode limits = out.path("limits");
         replaceNulls(limits, initial);
         replaceNulls(limits.path("jetstream"), initial.path("jetstream"));
-        List<String> tiers = limits.path("tiers").propertyStream().map(Map.Entry::getKey).toList();
+        List<String> tiers =
+                limits.path("tiers").propertyStream().map(Map.Entry::getKey).toList();
         if (!tiers.isEmpty()) {
             JsonNode ofTier = json.valueToTree(fitted.tier(tiers));
             limits.path("tiers").forEach(tier -> replaceNulls(tier, ofTier));
@@ -100,7 +101,8 @@ public class AccountChanges {
     }
 
     /** Fills a new account's settings in, before it is written first. */
-    void apply(AccountEntity row, AccountResource.AccountCreate form, boolean protectedByProject, DefaultLimits fitted) {
+    void apply(
+            AccountEntity row, AccountResource.AccountCreate form, boolean protectedByProject, DefaultLimits fitted) {
         row.deletionProtection = form.deletionProtection() == null ? protectedByProject : form.deletionProtection();
         if (form.limits() != null) {
             row.limits = factory.write(form.limits().onto(fitted.account(), fitted));

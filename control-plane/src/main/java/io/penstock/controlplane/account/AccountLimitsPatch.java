@@ -67,7 +67,8 @@ public record AccountLimitsPatch(
         AccountLimits.JetStream flat = old.jetstream();
         Map<String, AccountLimits.JetStream> perTier = old.tiers();
         if (jetstream != null) {
-            flat = jetstream.onto("limits.jetstream.", flat == null ? defaults.account().jetstream() : flat);
+            flat = jetstream.onto(
+                    "limits.jetstream.", flat == null ? defaults.account().jetstream() : flat);
             perTier = null;
         } else if (tiers != null) {
             Map<String, AccountLimits.JetStream> fresh = new TreeMap<>();
@@ -76,7 +77,8 @@ public record AccountLimitsPatch(
                     limits.onto(
                             "limits.tiers." + tier + ".",
                             old.tiers() == null || !old.tiers().containsKey(tier)
-                                    ? defaults.tier(tiers.keySet()) : old.tiers().get(tier))));
+                                    ? defaults.tier(tiers.keySet())
+                                    : old.tiers().get(tier))));
             flat = null;
             perTier = fresh;
         }

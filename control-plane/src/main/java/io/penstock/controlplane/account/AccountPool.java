@@ -62,7 +62,8 @@ class AccountPool implements PooledAccounts {
         if (row.held == null && !(pool.exists() && (after.exceeds(wanted) || AccountUse.lowersJetStream(old, next)))) {
             return;
         }
-        // Clients can fill a lowered tier until the broker has the change, and a raised one afterwards. Either the pool holds both,
+        // Clients can fill a lowered tier until the broker has the change, and a raised one afterwards. Either the pool
+        // holds both,
         // or the streams wait until they have been measured.
         Amounts both = after.max(before.plus(AccountShare.tierRaises(old, next)).pooled());
         boolean fits = room.fits(row.id, before, both);
@@ -109,7 +110,10 @@ class AccountPool implements PooledAccounts {
     }
 
     private Amounts share(AccountEntity row) {
-        return own(row).max(row.held == null ? Amounts.NONE : Amounts.fromWire(hold(row).amounts()));
+        return own(row).max(
+                        row.held == null
+                                ? Amounts.NONE
+                                : Amounts.fromWire(hold(row).amounts()));
     }
 
     /** What the account's limits give it. */

@@ -250,7 +250,8 @@ public class AccountResource {
             byte[] body) {
         ObjectNode raw = bodies.object(body);
         DefaultLimits defaults = raw.hasNonNull("limits") ? defaultsFor(id) : null;
-        AccountPatch patch = bodies.read(defaults == null ? body : changes.withDefaultLimits(raw, defaults), AccountPatch.class);
+        AccountPatch patch =
+                bodies.read(defaults == null ? body : changes.withDefaultLimits(raw, defaults), AccountPatch.class);
         changes.validate(patch.defaultPermissions(), patch.mappings());
         AccountUse.Use now = patch.limits() == null ? null : useFor(id, patch.limits(), defaults);
         Function<Scope, Outcome<Account>> work = scope -> changes.update(scope, id, ifMatch, raw, patch, now);

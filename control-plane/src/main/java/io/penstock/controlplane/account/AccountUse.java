@@ -26,7 +26,8 @@ public class AccountUse {
     Broker broker;
 
     /** Use of one kind of streams, for one replica. A stream has "taken" what it stores or what it reserves, whichever is more. */
-    record Part(long streams, long consumers, long memoryBytes, long storageBytes, long memoryTaken, long storageTaken) {
+    record Part(
+            long streams, long consumers, long memoryBytes, long storageBytes, long memoryTaken, long storageTaken) {
         static final Part NONE = new Part(0, 0, 0, 0, 0, 0);
 
         Part plus(Part other) {
@@ -34,7 +35,9 @@ public class AccountUse {
                     streams + other.streams,
                     consumers + other.consumers,
                     memoryBytes + other.memoryBytes,
-                    storageBytes + other.storageBytes, Amounts.sum(memoryTaken, other.memoryTaken), Amounts.sum(storageTaken, other.storageTaken));
+                    storageBytes + other.storageBytes,
+                    Amounts.sum(memoryTaken, other.memoryTaken),
+                    Amounts.sum(storageTaken, other.storageTaken));
         }
     }
 
@@ -104,7 +107,8 @@ public class AccountUse {
             long bytes = state.path("bytes").asLong();
             long taken = Math.max(bytes, info.at("/config/max_bytes").asLong());
             long consumers = state.path("consumer_count").asLong();
-            Part part = memory ? new Part(1, consumers, bytes, 0, taken, 0) : new Part(1, consumers, 0, bytes, 0, taken);
+            Part part =
+                    memory ? new Part(1, consumers, bytes, 0, taken, 0) : new Part(1, consumers, 0, bytes, 0, taken);
             tiers.merge("R" + info.at("/config/num_replicas").asInt(1), part, Part::plus);
             messages += state.path("messages").asLong();
         }
@@ -158,15 +162,17 @@ public class AccountUse {
             ToLongFunction<AccountLimits.JetStream> bytes =
                     memory ? AccountLimits.JetStream::memoryBytes : AccountLimits.JetStream::storageBytes;
             if (next.jetstream() != null) {
-                checkReserved("jetstream.", limit, was(old.jetstream(), bytes), was(next.jetstream(), bytes), all.get(limit));
+                checkReserved(
+                        "jetstream.", limit, was(old.jetstream(), bytes), was(next.jetstream(), bytes), all.get(limit));
                 continue;
             }
-            use.tiers().forEach((tier, part) -> checkReserved(
-                    "tiers." + tier + ".",
-                    limit,
-                    was(old.tiers() == null ? null : old.tiers().get(tier), bytes),
-                    was(next.tiers().get(tier), bytes),
-                    memory ? part.memoryTaken() : part.storageTaken()));
+            use.tiers()
+                    .forEach((tier, part) -> checkReserved(
+                            "tiers." + tier + ".",
+                            limit,
+                            was(old.tiers() == null ? null : old.tiers().get(tier), bytes),
+                            was(next.tiers().get(tier), bytes),
+                            memory ? part.memoryTaken() : part.storageTaken()));
         }
     }
 
@@ -175,7 +181,8 @@ public class AccountUse {
             throw ProblemException.of(
                             ErrorCode.LIMIT_BELOW_USAGE,
                             "Limit " + at + limit.code() + " of " + limit.quantity(next) + " is below the "
-                                    + limit.quantity(taken) + " that the account's streams store or reserve by max_bytes."
+                                    + limit.quantity(taken)
+                                    + " that the account's streams store or reserve by max_bytes."
                                     + " Shrink or delete streams first; deleted ones count until they are purged.")
                     .param("limit", at + limit.code())
                     .param("requested", next)

@@ -59,7 +59,8 @@ public class Accounts {
     }
 
     /** `settings` fills in what the caller wants otherwise than by default. */
-    AccountEntity create(Scope scope, String projectId, String id, String name, BiConsumer<AccountEntity, DefaultLimits> settings) {
+    AccountEntity create(
+            Scope scope, String projectId, String id, String name, BiConsumer<AccountEntity, DefaultLimits> settings) {
         Room room = pool.room(scope);
         DefaultLimits defaults = new DefaultLimits(room, id);
         Instant now = clock.instant();

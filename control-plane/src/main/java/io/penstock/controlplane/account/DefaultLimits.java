@@ -23,7 +23,8 @@ record DefaultLimits(Room room, String accountId) {
 
     /** For each of these tiers, so that all of them together fit. */
     AccountLimits.JetStream tier(Collection<String> tiers) {
-        return jetStream(tiers.size(), tiers.stream().mapToInt(AccountShare::replicas).sum());
+        return jetStream(
+                tiers.size(), tiers.stream().mapToInt(AccountShare::replicas).sum());
     }
 
     private AccountLimits.JetStream jetStream(int tiers, int replicas) {

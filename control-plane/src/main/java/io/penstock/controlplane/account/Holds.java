@@ -104,7 +104,9 @@ class Holds implements DueHandler {
         for (AccountEntity row : rows) {
             try {
                 boolean synced = row.observedGeneration >= row.desiredGeneration;
-                while (!synced && !reconciler.now(row.orgId, row.id) && clock.instant().isBefore(deadline)) {
+                while (!synced
+                        && !reconciler.now(row.orgId, row.id)
+                        && clock.instant().isBefore(deadline)) {
                     LockSupport.parkNanos(POLL.toNanos());
                 }
                 settle(row.orgId, row.id);
@@ -135,7 +137,8 @@ class Holds implements DueHandler {
         boolean over = excess.exceeds(Amounts.NONE);
         boolean blocking = over && (seen.deletedAt != null || (seen.pooled && limits.tiers() != null));
         String held = over ? shares.write(shares.own(seen).plus(excess), true, blocking) : null;
-        boolean claimsChange = blocking != shares.hold(seen).blocking() || (!over && !AccountShare.hasJetStream(limits));
+        boolean claimsChange =
+                blocking != shares.hold(seen).blocking() || (!over && !AccountShare.hasJetStream(limits));
         tenancy.runAs(orgId, scope -> {
             pool.lock(orgId);
             int changed = accounts.update(

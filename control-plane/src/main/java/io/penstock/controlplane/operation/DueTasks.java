@@ -79,7 +79,8 @@ public class DueTasks {
                     .orElseThrow(() -> new IllegalStateException("nobody handles " + task.kind()))
                     .run(task);
             // A task that was added again meanwhile has another due time, and stays.
-            tenancy.worker(() -> database.createNativeQuery("delete from due_task where kind = ?1 and ref = ?2 and due_at = ?3")
+            tenancy.worker(() -> database.createNativeQuery(
+                            "delete from due_task where kind = ?1 and ref = ?2 and due_at = ?3")
                     .setParameter(1, task.kind())
                     .setParameter(2, task.ref())
                     .setParameter(3, lease)

@@ -53,8 +53,7 @@ public record Amounts(Map<Limit, Long> values) {
 
     /** Adds the pooled amounts and takes the larger of each ceiling. */
     public Amounts plus(Amounts other) {
-        return of(limit ->
-                limit.pooled() ? sum(get(limit), other.get(limit)) : Math.max(get(limit), other.get(limit)));
+        return of(limit -> limit.pooled() ? sum(get(limit), other.get(limit)) : Math.max(get(limit), other.get(limit)));
     }
 
     public Amounts max(Amounts other) {

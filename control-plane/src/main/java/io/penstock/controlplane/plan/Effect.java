@@ -16,8 +16,8 @@ enum Effect {
     private static final Pattern CHANGING = Pattern.compile(
             "PATCH .*|POST .*/actions/(?:rotate|pause|resume|reset|unpin)|DELETE .*/revocations/\\{[^/]*}");
 
-    private static final Pattern REMOVING =
-            Pattern.compile("(?:GET|DELETE) .*|POST .*/(?:actions/(?:revoke|purge|decline)|revocations|onboarding/dismiss)");
+    private static final Pattern REMOVING = Pattern.compile(
+            "(?:GET|DELETE) .*|POST .*/(?:actions/(?:revoke|purge|decline)|revocations|onboarding/dismiss)");
 
     /** Starting an organisation and accepting an invitation check the standing themselves. */
     private static final Pattern OUTSIDE = Pattern.compile("\\w+ /v1/staff/.*"

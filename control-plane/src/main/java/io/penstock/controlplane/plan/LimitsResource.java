@@ -32,7 +32,12 @@ public class LimitsResource {
     }
 
     /** {@code plan} is null without billing; {@code enforcing} is true until the broker has a changed restriction. */
-    public record Limits(Entitlement.PlanRef plan, Standing standing, List<Entitlement.ProjectRestriction> projectRestrictions, boolean enforcing, List<Line> limits) {}
+    public record Limits(
+            Entitlement.PlanRef plan,
+            Standing standing,
+            List<Entitlement.ProjectRestriction> projectRestrictions,
+            boolean enforcing,
+            List<Line> limits) {}
 
     /** One limit; -1 is unlimited. Of a ceiling, {@code used} is the largest value among the accounts. */
     public record Line(
@@ -78,7 +83,11 @@ public class LimitsResource {
                 .filter(one -> scope.rights().allows(Permission.ORGANIZATION_READ, one.projectId()))
                 .toList();
         return new Limits(
-                pool.exists() ? entitlement.plan() : null, entitlement.standing(), projects, accounts.enforcing(scope), lines);
+                pool.exists() ? entitlement.plan() : null,
+                entitlement.standing(),
+                projects,
+                accounts.enforcing(scope),
+                lines);
     }
 
     private static List<LimitPart> parts(Limit limit, List<PooledAccounts.Entry> accounts) {

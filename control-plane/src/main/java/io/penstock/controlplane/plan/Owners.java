@@ -51,18 +51,19 @@ public class Owners {
         database.createNativeQuery("select pg_advisory_xact_lock(hashtextextended('mailbox:' || ?1, 0))", Object.class)
                 .setParameter(1, mailbox)
                 .getResultList();
-        Object[] found = (Object[]) database.createNativeQuery(
-                        "select (select bool_or(by_staff) from barred_owner where mailbox = ?1),"
+        Object[] found = (Object[])
+                database.createNativeQuery("select (select bool_or(by_staff) from barred_owner where mailbox = ?1),"
                                 + " (select count(*) from started_organization where mailbox = ?1)")
-                .setParameter(1, mailbox)
-                .getSingleResult();
+                        .setParameter(1, mailbox)
+                        .getSingleResult();
         if (found[0] instanceof Boolean byStaff) {
             return Optional.of(barred(byStaff));
         }
         if (((Number) found[1]).longValue() >= mostPerMailbox) {
             return Optional.of(ProblemException.of(
                             ErrorCode.STATE_CONFLICT,
-                            "An e-mail address starts at most " + mostPerMailbox + " organisations, and name+tag@ counts"
+                            "An e-mail address starts at most " + mostPerMailbox
+                                    + " organisations, and name+tag@ counts"
                                     + " as name@. Use a project in one that you have, or ask for an invitation.")
                     .param("max_organizations", mostPerMailbox));
         }

@@ -80,7 +80,8 @@ public final class Room {
                     limit,
                     before.get(limit),
                     asked,
-                    " for each account, and this one would have " + limit.quantity(asked) + ". Ask for less, or " + UPGRADE);
+                    " for each account, and this one would have " + limit.quantity(asked) + ". Ask for less, or "
+                            + UPGRADE);
         });
     }
 
@@ -92,7 +93,8 @@ public final class Room {
     private Optional<Limit> firstExceeded(Amounts others, Amounts before, Amounts after) {
         return Arrays.stream(Limit.values())
                 .filter(limit -> after.get(limit) > before.get(limit))
-                .filter(limit -> Amounts.sum(limit.pooled() ? others.get(limit) : 0, after.get(limit)) > allowed.get(limit))
+                .filter(limit ->
+                        Amounts.sum(limit.pooled() ? others.get(limit) : 0, after.get(limit)) > allowed.get(limit))
                 .findFirst();
     }
 

@@ -14,7 +14,7 @@ public class QuickProfile implements QuarkusTestProfile {
     @Override
     public Map<String, String> getConfigOverrides() {
         Map<String, String> config = new HashMap<>(Map.of(
- "quarkus.http.test-port",
+                "quarkus.http.test-port",
                 "0",
                 "quarkus.oidc.tenant-enabled",
                 "false",
