@@ -71,8 +71,6 @@ final class InvoiceCsv {
     }
 
     private static String text(String text) {
-        return text == null
-                ? ""
-                : '"' + FORMULA.matcher(text).replaceAll("$1'").replace("\"", "\"\"") + '"';
+        return text == null ? "" : '"' + FORMULA.matcher(text).replaceAll("$1'").replace("\"", "\"\"") + '"';
     }
 }

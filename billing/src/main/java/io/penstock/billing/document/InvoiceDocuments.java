@@ -59,8 +59,9 @@ public class InvoiceDocuments {
         awaitTurn();
         try {
             if (stored(orgId, invoice.id(), format).isEmpty()) {
-                byte[] content =
-                        format == Format.CSV ? InvoiceCsv.render(invoice) : pdf.render(invoice, corrected(orgId, invoice));
+                byte[] content = format == Format.CSV
+                        ? InvoiceCsv.render(invoice)
+                        : pdf.render(invoice, corrected(orgId, invoice));
                 // If another process was faster, its bytes stay.
                 transactions.tenant(
                         orgId,

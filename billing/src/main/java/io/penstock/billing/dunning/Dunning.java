@@ -157,7 +157,8 @@ public class Dunning {
     }
 
     void catalogChanged(@Observes CatalogChanged event) {
-        transactions.worker(() -> sql.update("update dunning_case set next_at = ? where step is not null", clock.now()));
+        transactions.worker(
+                () -> sql.update("update dunning_case set next_at = ? where step is not null", clock.now()));
     }
 
     private void evaluate(String orgId) {

@@ -53,7 +53,8 @@ public final class Ladder {
      * @param reminderAt when the latest reminder fell due, or null before the first; earlier ones are obsolete
      * @param changesAt when the step or the reminder changes next, or null if neither will
      */
-    public record Position(Step step, Instant since, Step next, Instant nextAt, Instant reminderAt, Instant changesAt) {}
+    public record Position(
+            Step step, Instant since, Step next, Instant nextAt, Instant reminderAt, Instant changesAt) {}
 
     private final List<Integer> days;
 
@@ -65,7 +66,8 @@ public final class Ladder {
                 break;
             }
             if (day < all.getLast()) {
-                throw new IllegalArgumentException("the days of the ladder must not decrease: " + day + " after " + all);
+                throw new IllegalArgumentException(
+                        "the days of the ladder must not decrease: " + day + " after " + all);
             }
             all.add(day);
         }

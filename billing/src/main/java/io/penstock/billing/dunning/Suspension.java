@@ -15,12 +15,11 @@ public record Suspension(Reason reason, Instant since) {
 
         /** What the suspension means, for the customer. */
         public String message() {
-            String cause =
-                    switch (this) {
-                        case ABUSE -> " for abuse";
-                        case LEGAL -> " for legal reasons";
-                        case OTHER -> "";
-                    };
+            String cause = switch (this) {
+                case ABUSE -> " for abuse";
+                case LEGAL -> " for legal reasons";
+                case OTHER -> "";
+            };
             return "Our staff have suspended this organisation" + cause
                     + ". Clients cannot connect. All data is kept. Contact support.";
         }

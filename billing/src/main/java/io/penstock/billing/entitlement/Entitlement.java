@@ -57,6 +57,7 @@ public record Entitlement(
     }
 
     Entitlement at(long stored) {
-        return new Entitlement(orgId, stored, plan, limits, planLimits, overrideExpiresAt, standing, projectRestrictions);
+        return new Entitlement(
+                orgId, stored, plan, limits, planLimits, overrideExpiresAt, standing, projectRestrictions);
     }
 }

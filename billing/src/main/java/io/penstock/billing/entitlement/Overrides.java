@@ -35,7 +35,10 @@ public class Overrides {
         return sql.list(
                 "select * from limit_override where org_id = ? and (expires_at is null or expires_at > ?) order by name",
                 row -> new LimitOverride(
-                        row.getString("name"), row.getLong("value"), Sql.instant(row, "expires_at"), row.getString("note")),
+                        row.getString("name"),
+                        row.getLong("value"),
+                        Sql.instant(row, "expires_at"),
+                        row.getString("note")),
                 orgId,
                 clock.now());
     }

@@ -47,7 +47,8 @@ public record Standing(
         }
         Standing standing = overdue != null
                 ? of(overdue)
-                : new Standing(trialing ? State.TRIALING : State.ACTIVE, Restriction.NONE, null, null, null, null, null);
+                : new Standing(
+                        trialing ? State.TRIALING : State.ACTIVE, Restriction.NONE, null, null, null, null, null);
         return budgets.stream()
                 .filter(budget -> budget.projectId() == null)
                 .max(Comparator.comparing(BudgetRestriction::action))
@@ -57,12 +58,11 @@ public record Standing(
     }
 
     private static Standing of(DunningCase overdue) {
-        Restriction restriction =
-                switch (overdue.step()) {
-                    case PAST_DUE -> Restriction.NONE;
-                    case RESTRICTED -> Restriction.BLOCK_GROWTH;
-                    case SUSPENDED, PENDING_DELETION -> Restriction.STOP_ALL;
-                };
+        Restriction restriction = switch (overdue.step()) {
+            case PAST_DUE -> Restriction.NONE;
+            case RESTRICTED -> Restriction.BLOCK_GROWTH;
+            case SUSPENDED, PENDING_DELETION -> Restriction.STOP_ALL;
+        };
         return new Standing(
                 State.valueOf(overdue.step().name()),
                 restriction,
@@ -75,12 +75,11 @@ public record Standing(
 
     private Standing with(BudgetRestriction budget) {
         Restriction stricter = Restriction.of(budget.action());
-        String effect =
-                switch (stricter) {
-                    case NONE, BLOCK_GROWTH -> "Streams accept no messages";
-                    case STOP_PUBLISH -> "Clients cannot publish";
-                    case STOP_ALL -> "Clients cannot connect";
-                };
+        String effect = switch (stricter) {
+            case NONE, BLOCK_GROWTH -> "Streams accept no messages";
+            case STOP_PUBLISH -> "Clients cannot publish";
+            case STOP_ALL -> "Clients cannot connect";
+        };
         String text = budget.reason().equals("allowance_used")
                 ? "The plan's allowance is used up. " + effect + " until next month or an upgrade."
                 : "A budget is spent. " + effect + " until next month, or until the budget is raised or lifted.";

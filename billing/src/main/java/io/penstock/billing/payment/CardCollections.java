@@ -60,14 +60,10 @@ public class CardCollections {
     /** Records a decline and returns the time of the next attempt, or null if there is none. */
     Instant declined(String orgId, String invoiceId, boolean retry) {
         Instant now = clock.now();
-        Instant retryAt = sql.first(
-                        """
+        Instant retryAt = sql.first("""
                         update card_collection set first_declined_at = coalesce(first_declined_at, ?)
                         where invoice_id = ? returning first_declined_at
-                        """,
-                        row -> Sql.instant(row, "first_declined_at"),
-                        now,
-                        invoiceId)
+                        """, row -> Sql.instant(row, "first_declined_at"), now, invoiceId)
                 .filter(first -> retry)
                 .flatMap(first -> RetrySchedule.next(first, now))
                 .orElse(null);

@@ -129,7 +129,8 @@ class Cards {
     /** Shows the card to a customer who returns from the provider's page before its webhook arrives. */
     void readLatestEntry(String orgId) {
         Instant now = clock.now();
-        Optional<String> open = transactions.tenant(orgId, () -> sql.first("""
+        Optional<String> open = transactions.tenant(
+                orgId, () -> sql.first("""
                 update card_entry set read_at = ?
                 where seq = (select max(seq) from card_entry where org_id = ?)
                       and next_at is not null and (read_at is null or read_at <= ?)
@@ -191,7 +192,8 @@ class Cards {
             }
             if (card.isEmpty()) {
                 clear(holder);
-            } else if (!card.get().equals(new Card(cardId, holder.brand, holder.last4, holder.expMonth, holder.expYear))) {
+            } else if (!card.get()
+                    .equals(new Card(cardId, holder.brand, holder.last4, holder.expMonth, holder.expYear))) {
                 store(holder, card.get());
             }
             return null;

@@ -71,7 +71,10 @@ public class PaymentResource {
             CardHolder holder = entities.find(CardHolder.class, org);
             return available && holder != null && holder.cardId != null
                     ? new MethodView(
-                            "card", true, new CardView(holder.brand, holder.last4, holder.expMonth, holder.expYear), null)
+                            "card",
+                            true,
+                            new CardView(holder.brand, holder.last4, holder.expMonth, holder.expYear),
+                            null)
                     : new MethodView(
                             "bank_transfer", available, null, catalog.current().bankTransferInstructions());
         });

@@ -79,7 +79,9 @@ public class PaymentWorker {
                     "id",
                     clock::now,
                     row -> new DuePayment(
-                            row.getString("org_id"), row.getString("id"), Payment.State.valueOf(row.getString("state"))),
+                            row.getString("org_id"),
+                            row.getString("id"),
+                            Payment.State.valueOf(row.getString("state"))),
                     this::resolve);
         }
         each("payment_refund", "id", refunds::advance);

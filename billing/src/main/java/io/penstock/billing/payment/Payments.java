@@ -71,8 +71,8 @@ public class Payments {
                 .tenant(orgId, () -> attempts.unresolved(orgId, null))
                 .filter(earlier -> !clock.now().isBefore(earlier.cancelAt))
                 .ifPresent(earlier -> attempts.advance(orgId, earlier.id));
-        Payment payment = attempts.advance(
-                orgId, transactions.change(orgId, () -> beginUpfront(orgId, amount, description)));
+        Payment payment =
+                attempts.advance(orgId, transactions.change(orgId, () -> beginUpfront(orgId, amount, description)));
         if (payment.awaitsInvoice()) {
             return new UpfrontCharge.Paid(payment.id);
         }
@@ -80,7 +80,8 @@ public class Payments {
             return new UpfrontCharge.Refused(PaymentMails.explain(payment.failureCode)
                     + " Enter a card again, or remove it to pay by bank transfer. The plan is unchanged.");
         }
-        transactions.change(orgId, () -> sql.update("update payment set cancel_at = ? where id = ?", clock.now(), payment.id));
+        transactions.change(
+                orgId, () -> sql.update("update payment set cancel_at = ? where id = ?", clock.now(), payment.id));
         return new UpfrontCharge.Refused("The card provider did not confirm the payment. The plan is unchanged."
                 + " If the card was charged, your next try uses that payment, or the money goes back to the card.");
     }
@@ -203,14 +204,10 @@ public class Payments {
         if (card.blocked) {
             throw refused(PaymentMails.NEEDS_NEW_CARD);
         }
-        long failed = sql.first(
-                        """
+        long failed = sql.first("""
                         select count(*) from payment
                         where org_id = ? and kind <> 'AUTOMATIC' and failure_code <> 'cancelled' and created_at > ?
-                        """,
-                        row -> row.getLong(1),
-                        orgId,
-                        clock.now().minus(Duration.ofDays(1)))
+                        """, row -> row.getLong(1), orgId, clock.now().minus(Duration.ofDays(1)))
                 .orElseThrow();
         if (failed >= MAX_FAILED_PER_DAY) {
             throw Problem.of(

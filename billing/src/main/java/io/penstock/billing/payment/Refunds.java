@@ -101,16 +101,18 @@ public class Refunds {
 
     /** Makes the refund or reads its state. Call this outside any transaction. */
     void advance(String orgId, String refundId) {
-        Order order = transactions.tenant(orgId, () -> sql.first(
-                        """
+        Order order = transactions.tenant(
+                orgId,
+                () -> sql.first(
+                                """
                         select p.kind, p.reference, r.amount
                         from payment_refund r join payment p on p.id = r.payment_id where r.id = ?
                         """,
-                        row -> new Order(
-                                Payment.Kind.valueOf(row.getString(1)),
-                                new Refund(refundId, row.getString(2), row.getLong(3))),
-                        refundId)
-                .orElseThrow());
+                                row -> new Order(
+                                        Payment.Kind.valueOf(row.getString(1)),
+                                        new Refund(refundId, row.getString(2), row.getLong(3))),
+                                refundId)
+                        .orElseThrow());
         switch (providers.of(order.kind()).refund(order.refund())) {
             case RefundResult.Succeeded done ->
                 transactions.tenant(

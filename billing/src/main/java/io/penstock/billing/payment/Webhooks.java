@@ -80,7 +80,8 @@ class Webhooks {
     /** A dispute is only flagged. The invoice stays paid, and staff decide what follows. */
     private void flag(CardProvider.Dispute dispute) {
         transactions
-                .worker(() -> sql.first("""
+                .worker(() -> sql.first(
+                        """
                         update payment set dispute_status = ?, disputed_at = ?
                         where reference = ? and kind <> 'BANK_TRANSFER' returning org_id
                         """, row -> row.getString(1), dispute.status(), clock.now(), dispute.chargeReference()))

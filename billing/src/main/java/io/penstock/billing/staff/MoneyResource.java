@@ -84,7 +84,11 @@ public class MoneyResource {
             byte[] body) {
         StaffForms.MarkPaid form = bodies.read(body, StaffForms.MarkPaid.class);
         return transactions.change(org, () -> {
-            keys.once(org, "mark-paid " + id, key, () -> payments.recordTransfer(org, id, form.amount(), form.reference()));
+            keys.once(
+                    org,
+                    "mark-paid " + id,
+                    key,
+                    () -> payments.recordTransfer(org, id, form.amount(), form.reference()));
             return invoices.view(org, id);
         });
     }

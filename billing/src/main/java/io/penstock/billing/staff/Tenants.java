@@ -89,7 +89,8 @@ class Tenants {
         List<Object> arguments = new ArrayList<>();
         String text = Texts.line("query", query, MAX_QUERY_LENGTH);
         if (text != null) {
-            select.append(" and concat_ws(E'\\n', org_id, name, legal_name, array_to_string(owner_emails, E'\\n')) ~ ?");
+            select.append(
+                    " and concat_ws(E'\\n', org_id, name, legal_name, array_to_string(owner_emails, E'\\n')) ~ ?");
             arguments.add(anyCase(text));
         }
         if (state != null && !state.isBlank()) {
@@ -113,7 +114,8 @@ class Tenants {
     /** A regular expression for exactly this text in any case. ILIKE would depend on the database's locale. */
     private static String anyCase(String text) {
         return text.codePoints()
-                .mapToObj(c -> "[\\U%08X\\U%08X\\U%08X]".formatted(c, Character.toLowerCase(c), Character.toUpperCase(c)))
+                .mapToObj(
+                        c -> "[\\U%08X\\U%08X\\U%08X]".formatted(c, Character.toLowerCase(c), Character.toUpperCase(c)))
                 .collect(Collectors.joining());
     }
 
@@ -122,7 +124,8 @@ class Tenants {
                 .filter(state -> state.name().equalsIgnoreCase(name.strip()))
                 .findFirst()
                 .orElseThrow(() -> Problem.invalid(
-                        "state", "one of " + Arrays.toString(Standing.State.values()).toLowerCase(Locale.ROOT)));
+                        "state",
+                        "one of " + Arrays.toString(Standing.State.values()).toLowerCase(Locale.ROOT)));
     }
 
     Tenant get(String orgId) {

@@ -18,11 +18,14 @@ class DocumentTest extends PayingTest {
         String number = invoice(org, invoice).get("number").asText();
         Answer pdf = api().get(org.path("/invoices/" + invoice + "/pdf"));
         assertThat(pdf.headers().firstValue("Content-Type")).contains("application/pdf");
-        assertThat(pdf.headers().firstValue("Content-Disposition")).contains("attachment; filename=\"" + number + ".pdf\"");
+        assertThat(pdf.headers().firstValue("Content-Disposition"))
+                .contains("attachment; filename=\"" + number + ".pdf\"");
         assertThat(RenderingTest.text(pdf.body())).contains(number, "Łódź", "Total 29.00 USD");
 
         markPaid(org, invoice, null).expect(200);
-        api().put(org.path("/billing-profile"), "{\"legal_name\":\"Renamed\",\"address_line1\":\"2 Side Street\",\"city\":\"Bonn\",\"country\":\"DE\",\"currency\":\"USD\"}")
+        api().put(
+                        org.path("/billing-profile"),
+                        "{\"legal_name\":\"Renamed\",\"address_line1\":\"2 Side Street\",\"city\":\"Bonn\",\"country\":\"DE\",\"currency\":\"USD\"}")
                 .expect(200);
         assertThat(api().get(org.path("/invoices/" + invoice + "/pdf")).body()).isEqualTo(pdf.body());
         assertThat(api().get(org.path("/invoices/" + invoice + "/csv")).text()).contains("Example Ltd", "29.00");
@@ -34,9 +37,14 @@ class DocumentTest extends PayingTest {
     void aCreditNoteNamesTheInvoiceThatItCorrects() throws IOException {
         Org org = payingOrg();
         String invoice = issue(org, 2900);
-        String number = staff(org, "/invoices/" + invoice + "/actions/void", NOTE).expect(200).get("number").asText();
-        String note = api().get(org.path("/invoices")).expect(200).at("/data/0/id").asText();
-        assertThat(RenderingTest.text(api().get(org.path("/invoices/" + note + "/pdf")).body()))
+        String number = staff(org, "/invoices/" + invoice + "/actions/void", NOTE)
+                .expect(200)
+                .get("number")
+                .asText();
+        String note =
+                api().get(org.path("/invoices")).expect(200).at("/data/0/id").asText();
+        assertThat(RenderingTest.text(
+                        api().get(org.path("/invoices/" + note + "/pdf")).body()))
                 .contains("Credit note", "Corrects " + number, "Total -29.00 USD")
                 .doesNotContain("Ticket 7");
     }

@@ -114,7 +114,8 @@ class RenderingTest {
     private static List<CSVRecord> csv(InvoiceView invoice) throws IOException {
         String text = new String(InvoiceCsv.render(invoice), StandardCharsets.UTF_8);
         assertThat(text).startsWith("\uFEFF");
-        try (CSVParser parser = CSVFormat.RFC4180.builder().setHeader().get().parse(new StringReader(text.substring(1)))) {
+        try (CSVParser parser =
+                CSVFormat.RFC4180.builder().setHeader().get().parse(new StringReader(text.substring(1)))) {
             return parser.getRecords();
         }
     }
@@ -128,15 +129,44 @@ class RenderingTest {
     static InvoiceView invoice(String customer, String currency, int lineCount) {
         List<InvoiceView.Line> lines = IntStream.rangeClosed(1, lineCount)
                 .mapToObj(i -> new InvoiceView.Line(
-                        "line_" + i, LineKind.USAGE, "Egress, part " + i + ".", "egress_bytes", START, END,
-                        "237.123456", "GB", "100", "0.09", 1234, 284))
+                        "line_" + i,
+                        LineKind.USAGE,
+                        "Egress, part " + i + ".",
+                        "egress_bytes",
+                        START,
+                        END,
+                        "237.123456",
+                        "GB",
+                        "100",
+                        "0.09",
+                        1234,
+                        284))
                 .toList();
         long total = 1518L * lineCount - 500;
         return new InvoiceView(
-                "inv_1", "INV-000007", InvoiceView.Kind.INVOICE, InvoiceView.Status.OPEN, currency, START, END, END,
-                END.plus(Duration.ofDays(14)), null, 1234L * lineCount, 284L * lineCount, "23", null, 500, total, 0, total, null,
+                "inv_1",
+                "INV-000007",
+                InvoiceView.Kind.INVOICE,
+                InvoiceView.Status.OPEN,
+                currency,
+                START,
+                END,
+                END,
+                END.plus(Duration.ofDays(14)),
+                null,
+                1234L * lineCount,
+                284L * lineCount,
+                "23",
+                null,
+                500,
+                total,
+                0,
+                total,
+                null,
                 new Party("Example Seller", List.of("1 Example Street"), "DE", "DE123456789"),
                 new Party(customer, List.of("ul. Piotrkowska 1", "90-001 Łódź"), "PL", "PL1234567890"),
-                "PO-1", "Pay by bank transfer.\nIBAN DE00 1234", lines);
+                "PO-1",
+                "Pay by bank transfer.\nIBAN DE00 1234",
+                lines);
     }
 }

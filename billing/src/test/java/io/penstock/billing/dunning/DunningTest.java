@@ -46,15 +46,21 @@ class DunningTest extends PayingTest {
         }
         assertThat(firstDays)
                 .isEqualTo(Map.of(
-                        ACTIVE, -1,
-                        "past_due none payment_overdue", 0,
-                        "restricted block_growth payment_overdue", 7,
-                        SUSPENDED, 14,
-                        "pending_deletion stop_all payment_overdue", 44));
+                        ACTIVE,
+                        -1,
+                        "past_due none payment_overdue",
+                        0,
+                        "restricted block_growth payment_overdue",
+                        7,
+                        SUSPENDED,
+                        14,
+                        "pending_deletion stop_all payment_overdue",
+                        44));
         assertThat(mailDays).containsExactly(0, 3, 6, 7, 8, 9, 12, 14, 21, 28, 35, 41, 44);
         assertThat(accruals(org)).containsExactly("STORAGE_ONLY", "NONE");
 
-        assertThat(markPaid(org, invoice, 2899L).expect(200).get("amount_due").asLong()).isEqualTo(1);
+        assertThat(markPaid(org, invoice, 2899L).expect(200).get("amount_due").asLong())
+                .isEqualTo(1);
         assertThat(standing(org)).startsWith("pending_deletion");
         markPaid(org, invoice, null).expect(200);
         assertThat(standing(org)).isEqualTo(ACTIVE);
@@ -75,7 +81,10 @@ class DunningTest extends PayingTest {
         assertThat(mails(org, "Payment overdue"))
                 .singleElement()
                 .asString()
-                .contains("is suspended", "29.00 USD", "pending deletion on " + LocalDate.ofInstant(next, ZoneOffset.UTC));
+                .contains(
+                        "is suspended",
+                        "29.00 USD",
+                        "pending deletion on " + LocalDate.ofInstant(next, ZoneOffset.UTC));
         JsonNode standing = entitlement(org).get("standing");
         assertThat(standing.get("next_state").asText()).isEqualTo("pending_deletion");
         assertThat(Instant.parse(standing.get("next_state_at").asText())).isEqualTo(next);
@@ -127,7 +136,10 @@ class DunningTest extends PayingTest {
         assertThat(api().get(org.path("/subscription")).expect(200).get("standing"))
                 .isEqualTo(entitlement(org).get("standing"));
 
-        assertThat(staff(org, "/actions/restore", NOTE).expect(200).at("/standing/state").asText())
+        assertThat(staff(org, "/actions/restore", NOTE)
+                        .expect(200)
+                        .at("/standing/state")
+                        .asText())
                 .isEqualTo("active");
     }
 
@@ -185,7 +197,8 @@ class DunningTest extends PayingTest {
             for (int i = orgs.size() - 1; i >= 0; i--) {
                 Org org = orgs.get(i);
                 String invoice = invoices.get(i);
-                work.add(CompletableFuture.runAsync(() -> markPaid(org, invoice, null).expect(200), threads));
+                work.add(CompletableFuture.runAsync(
+                        () -> markPaid(org, invoice, null).expect(200), threads));
                 work.add(CompletableFuture.runAsync(entitlements::round, threads));
             }
             work.forEach(CompletableFuture::join);
@@ -211,6 +224,7 @@ class DunningTest extends PayingTest {
 
     private List<String> accruals(Org org) {
         return transactions.tenant(
-                org.id(), () -> sql.list("select accrual from accrual_change order by position", row -> row.getString(1)));
+                org.id(),
+                () -> sql.list("select accrual from accrual_change order by position", row -> row.getString(1)));
     }
 }

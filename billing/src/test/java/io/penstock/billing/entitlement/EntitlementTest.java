@@ -55,12 +55,14 @@ class EntitlementTest extends PayingTest {
     void anOverrideHoldsUntilItExpires() {
         Org org = newOrg();
         Instant expiry = clock.now().plus(Duration.ofHours(1));
-        override(org, "accounts", "{\"value\":9,\"expires_at\":\"" + expiry + "\",\"note\":\"Migration\"}").expect(200);
+        override(org, "accounts", "{\"value\":9,\"expires_at\":\"" + expiry + "\",\"note\":\"Migration\"}")
+                .expect(200);
         override(org, "streams", "{\"value\":-1,\"note\":\"Contract\"}").expect(200);
         JsonNode raised = entitlement(org);
         assertThat(raised.at("/limits/accounts").asLong()).isEqualTo(9);
         assertThat(raised.at("/plan_limits/accounts").asLong()).isEqualTo(3);
-        assertThat(Instant.parse(raised.at("/override_expires_at/accounts").asText())).isEqualTo(expiry);
+        assertThat(Instant.parse(raised.at("/override_expires_at/accounts").asText()))
+                .isEqualTo(expiry);
 
         long before = latestGeneration();
         clock.moveTo(expiry);
@@ -77,14 +79,18 @@ class EntitlementTest extends PayingTest {
     @Test
     void badOverridesAreRefusedWithTheCause() {
         Org org = newOrg();
-        assertThat(override(org, "acounts", "{\"value\":9,\"note\":\"x\"}").expect(404).get("detail").asText())
+        assertThat(override(org, "acounts", "{\"value\":9,\"note\":\"x\"}")
+                        .expect(404)
+                        .get("detail")
+                        .asText())
                 .contains("accounts, projects");
         override(org, "accounts", "{\"value\":-2,\"note\":\"x\"}").expect(422);
         override(org, "streams", "{\"value\":0,\"note\":\"x\"}").expect(422);
         override(org, "accounts", "{\"value\":1.5,\"note\":\"x\"}").expect(400);
         override(org, "accounts", "{\"note\":\"x\"}").expect(422);
         override(org, "accounts", "{\"value\":9,\"note\":\" \"}").expect(422);
-        override(org, "accounts", "{\"value\":9,\"expires_at\":\"2020-01-01T00:00:00Z\",\"note\":\"x\"}").expect(422);
+        override(org, "accounts", "{\"value\":9,\"expires_at\":\"2020-01-01T00:00:00Z\",\"note\":\"x\"}")
+                .expect(422);
         assertThat(entitlement(org).get("limits")).isEqualTo(entitlement(org).get("plan_limits"));
     }
 
@@ -151,7 +157,7 @@ class EntitlementTest extends PayingTest {
     }
 
     @Test
-    void eachProjectGetsItsStrictestRestriction(){
+    void eachProjectGetsItsStrictestRestriction() {
         PlanVersion plan = new PlanVersion("p", 1, "P", "", true, Map.of(), Map.of(), Map.of(), 0, null, null);
         List<BudgetRestriction> budgets = List.of(
                 new BudgetRestriction("proj_1", Action.STOP_ALL, "budget_exceeded"),

@@ -93,7 +93,8 @@ class CardTest extends PayingTest {
     void expiryIsAnnouncedTwiceAndAgainAfterTheIssuerRenewsTheCard() {
         Org org = payingOrg();
         YearMonth last = YearMonth.from(clock.now().atOffset(ZoneOffset.UTC)).plusMonths(2);
-        Instant expiry = last.plusMonths(1).atDay(1).atStartOfDay(ZoneOffset.UTC).toInstant();
+        Instant expiry =
+                last.plusMonths(1).atDay(1).atStartOfDay(ZoneOffset.UTC).toInstant();
         String card = stripe.enterCard(openCardEntry(org), last.getMonthValue(), last.getYear());
         paymentMethod(org);
         List<Integer> counts = new ArrayList<>();
@@ -119,7 +120,11 @@ class CardTest extends PayingTest {
         String path = "/payment-webhooks/stripe";
         api().post(path, body).expect(400);
         for (String signature : List.of(
-                "nonsense", "t=x,v1=0", "t", TestingStripe.sign(body + " ", now), TestingStripe.sign(body, now - 400))) {
+                "nonsense",
+                "t=x,v1=0",
+                "t",
+                TestingStripe.sign(body + " ", now),
+                TestingStripe.sign(body, now - 400))) {
             api().post(path, body, "Stripe-Signature", signature).expect(400);
         }
         assertThat(inbox("evt_x")).isEmpty();
@@ -135,7 +140,8 @@ class CardTest extends PayingTest {
     void withoutKeysCardRoutesAreRefusedByNameAndTransfersWork() {
         Org org = payingOrg();
         String card = addCard(org);
-        QuarkusMock.installMockForType(new Providers(stripe.url(), Optional.empty(), Optional.empty()), Providers.class);
+        QuarkusMock.installMockForType(
+                new Providers(stripe.url(), Optional.empty(), Optional.empty()), Providers.class);
         String invoice = issue(org, 2900);
         worker.round();
 

@@ -55,7 +55,8 @@ class ChargeCrashTest extends PayingTest {
             amounts.add(amount);
             String invoice = issue(org, amount);
             if (random.nextBoolean()) {
-                stripe.faults(request -> random.nextInt(3) > 0 ? Fault.NONE : Fault.values()[random.nextInt(Fault.values().length)]);
+                stripe.faults(request ->
+                        random.nextInt(3) > 0 ? Fault.NONE : Fault.values()[random.nextInt(Fault.values().length)]);
             }
             kills += crashes.kill(random.nextInt(points), worker::collect) ? 1 : 0;
 
@@ -121,7 +122,8 @@ class ChargeCrashTest extends PayingTest {
         assertThat(stripe.charged(card)).containsExactly(2900L);
 
         stripe.decline(card, "insufficient_funds");
-        assertThat(payments.chargeUpfront(org.id(), 19900, "Another upgrade")).isInstanceOf(UpfrontCharge.Refused.class);
+        assertThat(payments.chargeUpfront(org.id(), 19900, "Another upgrade"))
+                .isInstanceOf(UpfrontCharge.Refused.class);
         worker.round();
         assertThat(stripe.refunded(card)).containsExactly(2900L);
         assertThat(payments.chargeUpfront(payingOrg().id(), 2900, "Upgrade")).isEqualTo(new UpfrontCharge.NotByCard());

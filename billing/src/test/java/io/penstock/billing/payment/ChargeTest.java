@@ -220,7 +220,8 @@ class ChargeTest extends PayingTest {
         String invoice = issue(org, 2900);
         refund(invoice, 100, "a").expect(422);
         worker.round();
-        assertThat(refund(invoice, 2901, "b").expect(422).get("detail").asText()).contains("at most 29.00 USD");
+        assertThat(refund(invoice, 2901, "b").expect(422).get("detail").asText())
+                .contains("at most 29.00 USD");
         refund(invoice, 2000, "c").expect(200);
         refund(invoice, 2000, "c").expect(200);
         refund(invoice, 901, "d").expect(422);
@@ -272,7 +273,8 @@ class ChargeTest extends PayingTest {
         pay(other, invoice).expect(404);
         markPaid(other, invoice, 100L).expect(404);
         staff(other, "/invoices/" + invoice + "/actions/void", NOTE).expect(404);
-        staff(other, "/invoices/" + invoice + "/actions/refund", "{\"amount\":1,\"note\":\"x\"}").expect(404);
+        staff(other, "/invoices/" + invoice + "/actions/refund", "{\"amount\":1,\"note\":\"x\"}")
+                .expect(404);
         api().get(other.path("/invoices/" + invoice + "/pdf")).expect(404);
         api().get(other.path("/invoices/" + invoice + "/csv")).expect(404);
         pay(org, invoice).expect(200);
@@ -280,7 +282,8 @@ class ChargeTest extends PayingTest {
 
         refund(invoice, 100, "a").expect(200);
         issue(org, 500);
-        assertThat(api().get(org.path("/invoices/" + invoice + "/csv")).status()).isEqualTo(200);
+        assertThat(api().get(org.path("/invoices/" + invoice + "/csv")).status())
+                .isEqualTo(200);
         staff(org, "/actions/suspend", "{\"reason\":\"other\",\"note\":\"x\"}").expect(200);
         api().put("/staff/tenants/" + org.id() + "/overrides/streams", "{\"value\":7,\"note\":\"x\"}")
                 .expect(200);
@@ -288,7 +291,8 @@ class ChargeTest extends PayingTest {
         String tables = "card_holder card_entry card_removal card_collection payment payment_refund request_key"
                 + " invoice_document dunning_case suspension limit_override entitlement";
         for (String table : tables.split(" ")) {
-            Supplier<List<Boolean>> rows = () -> sql.list("select from " + table + " where org_id = ?", row -> true, org.id());
+            Supplier<List<Boolean>> rows =
+                    () -> sql.list("select from " + table + " where org_id = ?", row -> true, org.id());
             assertThat(transactions.tenant(org.id(), rows)).as(table).isNotEmpty();
             assertThat(transactions.tenant(other.id(), rows)).as(table).isEmpty();
         }

@@ -67,14 +67,14 @@ public abstract class PayingTest extends BillingTest {
     }
 
     String issueInTransaction(Org org, long amount) {
-            Customer customer = customers.get(org.id());
-            Instant now = clock.now();
-            Interval period = new Interval(now, BillingPeriod.of(now).end());
-            var fee = new Charge(LineKind.FLAT, "Fee", period, null, amount, null);
-            return issuer.issue(
-                    customer,
-                    issuer.draft(customer, List.of(fee), now),
-                    new Issuer.Occasion(period, now, false, null, null));
+        Customer customer = customers.get(org.id());
+        Instant now = clock.now();
+        Interval period = new Interval(now, BillingPeriod.of(now).end());
+        var fee = new Charge(LineKind.FLAT, "Fee", period, null, amount, null);
+        return issuer.issue(
+                customer,
+                issuer.draft(customer, List.of(fee), now),
+                new Issuer.Occasion(period, now, false, null, null));
     }
 
     protected JsonNode invoice(Org org, String id) {
@@ -110,7 +110,8 @@ public abstract class PayingTest extends BillingTest {
     /** State, restriction and reason. */
     protected String standing(Org org) {
         JsonNode standing = entitlement(org).get("standing");
-        return standing.get("state").asText() + " " + standing.get("restriction").asText() + " "
+        return standing.get("state").asText() + " "
+                + standing.get("restriction").asText() + " "
                 + standing.get("reason").asText();
     }
 

@@ -31,7 +31,8 @@ class StaffTest extends PayingTest {
         assertThat(ids(list(ids.get(1) + "@EXAMPLE.com", ""))).containsExactly(ids.get(1));
 
         JsonNode first = list(tag, "&limit=2");
-        JsonNode second = list(tag, "&limit=2&cursor=" + first.get("next_cursor").asText());
+        JsonNode second =
+                list(tag, "&limit=2&cursor=" + first.get("next_cursor").asText());
         assertThat(ids(first)).containsExactly(ids.get(2), ids.get(1));
         assertThat(ids(second)).containsExactly(ids.get(0));
         assertThat(second.get("next_cursor").isNull()).isTrue();
@@ -43,11 +44,16 @@ class StaffTest extends PayingTest {
         String tag = Ids.next("t");
         Org active = named(tag, Map.of());
         Org suspended = named(tag, Map.of());
-        staff(suspended, "/actions/suspend", "{\"reason\":\"legal\",\"note\":\"Order\"}").expect(200);
+        staff(suspended, "/actions/suspend", "{\"reason\":\"legal\",\"note\":\"Order\"}")
+                .expect(200);
         entitlements.round();
         assertThat(ids(list(tag, "&state=suspended"))).containsExactly(suspended.id());
         assertThat(ids(list(tag, "&state=active"))).containsExactly(active.id());
-        assertThat(api().get("/staff/tenants?state=gone").expect(422).get("detail").asText()).contains("past_due");
+        assertThat(api().get("/staff/tenants?state=gone")
+                        .expect(422)
+                        .get("detail")
+                        .asText())
+                .contains("past_due");
     }
 
     @Test
@@ -58,7 +64,8 @@ class StaffTest extends PayingTest {
         String invoice = issue(org, 2900);
         api().put(path + "/plan", "{\"plan\":\"gold\",\"note\":\"x\"}").expect(422);
         api().put(path + "/plan", "{\"plan\":\"pro\",\"note\":\"x\"}").expect(200);
-        api().put(path + "/overrides/members", "{\"value\":7,\"note\":\"Asked\"}").expect(200);
+        api().put(path + "/overrides/members", "{\"value\":7,\"note\":\"Asked\"}")
+                .expect(200);
         staff(org, "/credits", "{\"amount\":100,\"reason\":\"Outage\"}").expect(201);
 
         JsonNode detail = api().get(path).expect(200);
@@ -79,10 +86,13 @@ class StaffTest extends PayingTest {
         Org org = payingOrg();
         String body = "{\"amount\":50001,\"reason\":\"Outage\"}";
         JsonNode credit = staff(org, "/credits", body, "Idempotency-Key", "k").expect(201);
-        assertThat(staff(org, "/credits", body, "Idempotency-Key", "k").expect(201)).isEqualTo(credit);
+        assertThat(staff(org, "/credits", body, "Idempotency-Key", "k").expect(201))
+                .isEqualTo(credit);
         String approve = "/credits/" + credit.get("id").asText() + "/actions/approve";
         staff(org, approve, "").expect(409);
-        api().as("usr_second").post("/staff/tenants/" + newOrg().id() + approve, "").expect(404);
+        api().as("usr_second")
+                .post("/staff/tenants/" + newOrg().id() + approve, "")
+                .expect(404);
         assertThat(creditBalance(org)).isZero();
 
         api().as("usr_second").post("/staff/tenants/" + org.id() + approve, "").expect(200);
@@ -97,10 +107,12 @@ class StaffTest extends PayingTest {
         JsonNode again = markPaid(org, invoice, 1000L, "Idempotency-Key", "k").expect(200);
         assertThat(again.get("amount_due").asLong()).isEqualTo(1900);
         markPaid(org, invoice, 0L).expect(422);
-        staff(org, "/invoices/" + invoice + "/actions/mark-paid", "{\"amount\":19.00,\"reference\":\"x\"}").expect(400);
+        staff(org, "/invoices/" + invoice + "/actions/mark-paid", "{\"amount\":19.00,\"reference\":\"x\"}")
+                .expect(400);
         staff(org, "/invoices/" + invoice + "/actions/mark-paid", "{}").expect(422);
 
-        assertThat(markPaid(org, invoice, 2000L).expect(200).get("status").asText()).isEqualTo("paid");
+        assertThat(markPaid(org, invoice, 2000L).expect(200).get("status").asText())
+                .isEqualTo("paid");
         assertThat(creditBalance(org)).isEqualTo(100);
         markPaid(org, invoice, null).expect(409);
     }
@@ -112,7 +124,11 @@ class StaffTest extends PayingTest {
         api().put(org.path("/billing-profile"), "{\"country\":\"DE\",\"tax_id\":\"DE123456789\",\"currency\":\"EUR\"}")
                 .expect(200);
         staff(org, "/actions/verify-tax-id", NOTE).expect(200);
-        assertThat(api().get("/staff/tenants/" + org.id()).expect(200).get("tax_status").asText()).isEqualTo("valid");
+        assertThat(api().get("/staff/tenants/" + org.id())
+                        .expect(200)
+                        .get("tax_status")
+                        .asText())
+                .isEqualTo("valid");
     }
 
     @Test
@@ -121,9 +137,12 @@ class StaffTest extends PayingTest {
         named("a", Map.of("storage_bytes", 1L << 40, "payload_bytes", -1L));
         named("b", Map.of("storage_bytes", -1L, "streams", -1L));
         JsonNode after = api().get("/staff/allocation").expect(200);
-        assertThat(after.at("/allocated/storage_bytes").asLong() - before.at("/allocated/storage_bytes").asLong())
+        assertThat(after.at("/allocated/storage_bytes").asLong()
+                        - before.at("/allocated/storage_bytes").asLong())
                 .isEqualTo(1L << 40);
-        assertThat(after.get("unlimited_tenants").asLong() - before.get("unlimited_tenants").asLong()).isEqualTo(1);
+        assertThat(after.get("unlimited_tenants").asLong()
+                        - before.get("unlimited_tenants").asLong())
+                .isEqualTo(1);
     }
 
     private Org named(String name, Map<String, Long> used) {

@@ -1,6 +1,5 @@
 package io.penstock.billing.payment.provider;
 
-
 /**
  * One attempt to collect an amount.
  *

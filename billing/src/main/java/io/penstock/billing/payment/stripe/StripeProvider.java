@@ -68,9 +68,8 @@ public final class StripeProvider implements CardProvider {
 
     @Override
     public String createCustomer(String orgId, String idempotencyKey) {
-        CustomerCreateParams params = CustomerCreateParams.builder()
-                .putMetadata("org_id", orgId)
-                .build();
+        CustomerCreateParams params =
+                CustomerCreateParams.builder().putMetadata("org_id", orgId).build();
         return call(() -> client.v1().customers().create(params, StripeCharges.key(idempotencyKey)))
                 .getId();
     }

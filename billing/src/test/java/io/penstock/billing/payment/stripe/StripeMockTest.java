@@ -20,7 +20,6 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
@@ -81,7 +80,8 @@ class StripeMockTest {
             // The adapter also reads answers that were generated from the specification.
             StripeProvider provider = new StripeProvider(base, TestingStripe.SECRET_KEY, TestingStripe.WEBHOOK_SECRET);
             assertThat(provider.createCustomer(Ids.next("x"), "key")).startsWith("cus_");
-            assertThat(provider.openCardEntry("cus_1", "EUR", "http://127.0.0.1/").id())
+            assertThat(provider.openCardEntry("cus_1", "EUR", "http://127.0.0.1/")
+                            .id())
                     .startsWith("cs_");
             assertThat(provider.advance(charge(Ids.next("x"), "pm_1", null, null, false)))
                     .isInstanceOf(ChargeResult.Prepared.class);

@@ -196,7 +196,8 @@ public final class TestingStripe implements AutoCloseable {
 
     public static String sign(String body, long epochSecond) {
         try {
-            return "t=" + epochSecond + ",v1=" + Webhook.Util.computeHmacSha256(WEBHOOK_SECRET, epochSecond + "." + body);
+            return "t=" + epochSecond + ",v1="
+                    + Webhook.Util.computeHmacSha256(WEBHOOK_SECRET, epochSecond + "." + body);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }
@@ -212,10 +213,10 @@ public final class TestingStripe implements AutoCloseable {
             if (fault == Fault.LOST_REQUEST) {
                 return;
             }
-            Answer answer = ("Bearer " + SECRET_KEY)
-                            .equals(exchange.getRequestHeaders().getFirst("Authorization"))
-                    ? answer(request, form, exchange.getRequestHeaders().getFirst("Idempotency-Key"), fault)
-                    : error(401, "invalid_request_error", "invalid_api_key");
+            Answer answer =
+                    ("Bearer " + SECRET_KEY).equals(exchange.getRequestHeaders().getFirst("Authorization"))
+                            ? answer(request, form, exchange.getRequestHeaders().getFirst("Idempotency-Key"), fault)
+                            : error(401, "invalid_request_error", "invalid_api_key");
             if (request.endsWith("/confirm")) {
                 beforeAnswer.run();
             }
@@ -368,8 +369,8 @@ public final class TestingStripe implements AutoCloseable {
 
     private List<ObjectNode> find(String kind, String field, String value) {
         return objects.values().stream()
-                .filter(object ->
-                        text(object, "object").equals(kind) && text(object, field).equals(value))
+                .filter(object -> text(object, "object").equals(kind)
+                        && text(object, field).equals(value))
                 .toList();
     }
 
