@@ -124,6 +124,8 @@ export class BillingRoutes {
       .filter(({ used, allowed }) => !upgrade && allowed >= 0 && used > allowed);
     const blockers =
       target.price > 0 && !this.state.profile.complete ? ['A paid plan needs complete billing details.'] : [];
+    if (excess.length > 0)
+      blockers.push(`Over these limits: ${excess.map(({ limit, used }) => `${limit} (${used} in use)`).join(', ')}.`);
     const when = { kind: upgrade ? 'upgrade' : 'downgrade', effective_at: upgrade ? BILLING_NOW : NEXT_MONTH } as const;
     return {
       plan: target.key,
@@ -132,6 +134,7 @@ export class BillingRoutes {
       lines,
       subtotal,
       tax,
+      credits_applied: 0,
       total: subtotal + tax,
       feasible: excess.length === 0,
       excess,

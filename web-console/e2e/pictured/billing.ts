@@ -36,11 +36,23 @@ const previewOf = (button: string) => async (page: Page) => {
     .waitFor();
 };
 
-/** Limits, billing and the staff area. */
-export const BILLING: readonly Shot[] = [
+async function read(page: Page): Promise<void> {
+  await page.locator('#main h1').waitFor({ state: 'attached' });
+  await page.locator('[aria-busy=true]').last().waitFor({ state: 'detached' });
+}
+
+const PAGES: readonly Shot[] = [
   { name: 'org', path: O, state: 'fresh' },
   { name: 'limits', path: `${O}/limits` },
   { name: 'limits-form', path: `${A}/settings?edit=limits` },
+  {
+    name: 'stream-cost',
+    path: `${A}/streams/~new`,
+    act: async (page) => {
+      await page.getByLabel('Size', { exact: true }).fill('20 GB');
+      await page.getByText('$15.00').waitFor();
+    },
+  },
   { name: 'billing', path: B },
   { name: 'billing-free', path: B, state: 'fresh' },
   {
@@ -85,3 +97,6 @@ export const BILLING: readonly Shot[] = [
   { name: 'staff-reconciliation', path: '/staff/reconciliation', before: asStaff },
   { name: 'staff-audit', path: '/staff/audit', before: asStaff },
 ];
+
+/** Limits, billing and the staff area. */
+export const BILLING: readonly Shot[] = PAGES.map((shot) => ({ act: read, ...shot }));

@@ -1,5 +1,7 @@
+import { useLocation } from '@tanstack/react-router';
 import { useLimits } from '../api/billing';
 import { useAccount } from '../api/queries';
+import type { Project } from '../api/types';
 import { type Banner, standingBanner } from '../lib/billing/standing';
 import { ButtonLink } from '../ui/Button';
 import { Note } from '../ui/states';
@@ -7,17 +9,18 @@ import { AccountState } from './AccountState';
 import { useHere } from './here';
 import { useAllowedIn } from './permissions';
 
-function useStandingBanner(org: string, project?: string): Banner | null {
+function useStandingBanner(org: string, project?: Project): Banner | null {
   const { data } = useLimits(org);
   if (!data) return null;
-  const ofProject = data.project_restrictions.find((entry) => entry.project_id === project);
-  return standingBanner(data.standing, ofProject);
+  const ofProject = data.project_restrictions.find((entry) => entry.project_id === project?.id);
+  return standingBanner(data.standing, project && ofProject && { ...ofProject, name: project.name });
 }
 
 function StandingNote({ org, banner: { tone, title, text, remedy } }: { org: string; banner: Banner }) {
   const mayBill = useAllowedIn(org, 'billing:read');
+  const there = useLocation().pathname.endsWith(`/billing/${remedy?.page}`);
   const action =
-    remedy && mayBill ? (
+    remedy && mayBill && !there ? (
       <ButtonLink size="compact" to={`/orgs/$org/billing/${remedy.page}`} params={{ org }}>
         {remedy.act}
       </ButtonLink>
@@ -37,7 +40,7 @@ export function OrgBanner({ org }: { org: string }) {
 /** One banner, worst first: all clients stopped, then an account out of service, then any other restriction. */
 export function AccountBanner({ orgWide }: { orgWide: boolean }) {
   const here = useHere();
-  const banner = useStandingBanner(here.org.id, here.project.id);
+  const banner = useStandingBanner(here.org.id, here.project);
   const { state } = useAccount(here.account.id).data ?? here.account;
   if (!orgWide && state !== 'active' && !banner?.stopsAll) return <AccountState />;
   return banner ? <StandingNote org={here.org.id} banner={banner} /> : null;

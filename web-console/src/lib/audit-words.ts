@@ -9,6 +9,19 @@ export interface AuditWords {
 
 type Event = Pick<AuditEvent, 'action' | 'resource' | 'result' | 'details' | 'actor'>;
 
+const BILLING_KINDS = [
+  'subscription',
+  'plan',
+  'budget',
+  'invoice',
+  'credit',
+  'billing_profile',
+  'payment_method',
+  'limit_override',
+  'tax_id',
+  'tenant',
+];
+
 function text(value: unknown): string | undefined {
   return typeof value === 'string' && value !== '' ? value : undefined;
 }
@@ -49,6 +62,11 @@ export function auditWords(event: Event): AuditWords {
   if (kind === 'role') {
     const holder = personName(event, text(details.principal_id) ?? last);
     return { what, name: text(details.role) ?? last, did: `${did} ${verb === 'given' ? 'to' : 'from'} ${holder}` };
+  }
+  if (BILLING_KINDS.includes(kind)) {
+    // The path of a billing event often ends in the action, and holds the id before it.
+    const id = /\/(?:invoices|budgets|credits)\/([^/]+)/.exec(event.resource)?.[1];
+    return { what, name: text(details.name) ?? text(details.plan) ?? text(details.limit) ?? id ?? '', did };
   }
   const name = text(details.user) ?? currentName(details.name) ?? text(details.email) ?? personName(event, last);
   return { what, name, did };

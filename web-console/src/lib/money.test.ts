@@ -93,7 +93,7 @@ describe('typed lists', () => {
   });
 
   it('sorts percentages and names one that is none', () => {
-    expect(valueOf(readPercentages('100 %; 50%,80 50'))).toEqual([50, 80, 100]);
+    expect(valueOf(readPercentages('150 %; 50%,80 50'))).toEqual([50, 80, 150]);
     expect(problemOf(readPercentages('50, 0.8'))).toContain('0.8 is not a whole percentage');
   });
 });

@@ -28,6 +28,13 @@ export function money(minor: number | bigint, currency: string): string {
   return formatter(currency, places).format(decimal).replace('-', '−');
 }
 
+/** An amount in major units without a sign or groups: `1234.50`. */
+export function plainAmount(minor: number, currency: string): string {
+  const places = exponentOf(currency);
+  const format = new Intl.NumberFormat('en-US', { minimumFractionDigits: places, useGrouping: false });
+  return format.format(`${BigInt(minor)}e-${places}` as Intl.StringNumericLiteral);
+}
+
 /** A price in major units with all its digits: `$0.085`. */
 export function unitPrice(major: string, currency: string): string {
   return formatter(currency, 20).format(major as Intl.StringNumericLiteral);

@@ -5,7 +5,7 @@ import { type ApiError, asApiError } from '../api/error';
 export interface CallState {
   busy: boolean;
   error: ApiError | null;
-  /** Runs one call; true when it went well. The key stays the same while the answer to the same content got lost. */
+  /** Runs one call; true when it went well. The key stays the same for the same content while the outcome is unknown: no answer, or a 5xx. */
   run: (call: (key: string) => Promise<void>, content?: unknown) => Promise<boolean>;
   clear: () => void;
 }
@@ -32,7 +32,7 @@ export function useCall(): CallState {
       } catch (failure) {
         const failed = asApiError(failure);
         setError(failed);
-        setUnanswered(failed.isOffline ? { content: text, key } : null);
+        setUnanswered(failed.isOffline || failed.status >= 500 ? { content: text, key } : null);
         return false;
       } finally {
         setBusy(false);

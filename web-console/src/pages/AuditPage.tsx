@@ -21,6 +21,7 @@ const ACTIONS: Record<string, readonly string[]> = {
   People: ['member.updated', 'member.removed', 'invitation.created', 'role.given'],
   Tokens: ['service_account.created', 'token.created', 'token.rotated', 'token.revoked'],
   Account: ['account.created', 'account.updated', 'account.deleted', 'export.created', 'import.created'],
+  Billing: ['subscription.changed', 'budget.created', 'budget.updated', 'budget.lifted', 'billing_profile.updated', 'organization.standing_changed'],
 };
 
 const words = (action: string) => action.replace(/[._]/g, ' ');

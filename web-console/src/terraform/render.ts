@@ -1,6 +1,8 @@
+import { plainAmount } from '../lib/money';
 import { shell } from '../lib/shell';
 import { body, type References } from './attributes';
 import { ACCOUNT, API_TOKEN, CREDENTIAL, EXPORT, IMPORT, PROJECT, ROLE_ASSIGNMENT, SERVICE_ACCOUNT, SHARE, SIGNING_KEY_GROUP, USER, USER_REVOCATION } from './access';
+import { BILLING_PROFILE, BUDGET, SUBSCRIPTION } from './billing';
 import { block, Expression, quoted } from './hcl';
 import { CONSUMER, KV_BUCKET, KV_ENTRY, OBJECT_BUCKET, STREAM } from './streams';
 import type { Attribute } from './attributes';
@@ -79,6 +81,19 @@ const KINDS = {
     importId: id,
     shape: (object) => ({ ...object, principal_id: (object.principal as Raw | undefined)?.id }),
   },
+  subscription: {
+    attributes: SUBSCRIPTION,
+    label: () => 'this',
+    importId: (object) => path(object.organization_id),
+    shape: (object) => ({ ...object, plan: (object.scheduled as Raw | null)?.plan ?? (object.plan as Raw | undefined)?.key }),
+  },
+  budget: {
+    attributes: BUDGET,
+    label: name,
+    importId: (object) => path(object.organization_id, object.id),
+    shape: (object) => ({ ...object, amount: `${plainAmount(Number(object.amount ?? 0), String(object.currency))} ${object.currency}` }),
+  },
+  billing_profile: { attributes: BILLING_PROFILE, label: () => 'this', importId: (object) => path(object.organization_id) },
 } satisfies Record<string, Kind>;
 
 export type TerraformKind = keyof typeof KINDS;

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { GOOD_STANDING } from '../../../testing/billing-state';
 import type { OrgLimit, Standing } from '../../api/billing-types';
+import { auditWords } from '../audit-words';
 import { periodText } from './calendar';
 import { leftText, limitText, overrideText, poolHelp } from './limits';
 import { METERS, rawQuantity, roundedQuantity } from './meters';
@@ -31,7 +32,7 @@ describe('the usage explorer', () => {
   });
 
   it('ends the axis at a round figure', () => {
-    expect([0n, 7n, 2000n, 2001n].map((most) => axisTop(most))).toEqual([2n, 8n, 2000n, 4000n]);
+    expect([0n, 7n, 2000n, 2001n].map((most) => axisTop(most))).toEqual([2n, 8n, 2000n, 3000n]);
   });
 
   it('keeps quantities exact beyond 64 bits, and small ones in sight', () => {
@@ -72,12 +73,17 @@ describe('limits', () => {
   it('keeps the unit that a size was given in', () => {
     const sizes = [15 * 2 ** 30, 2.5 * 2 ** 30, 384 * 2 ** 20, 200e9];
     expect(sizes.map((size) => limitText('storage_bytes', size))).toEqual(['15 GiB', '2.5 GiB', '384 MiB', '200 GB']);
+    const storage = limit({ name: 'storage_bytes', allowed: 300 * 2 ** 30, plan_allowed: 300 * 2 ** 30, used: 200e9 });
+    expect([limitText(storage.name, storage.used, storage.allowed), leftText(storage)]).toEqual([
+      '186.26 GiB',
+      '113.73 GiB',
+    ]);
   });
 });
 
 describe('the banner', () => {
   const standing = (change: Partial<Standing>) => ({ ...GOOD_STANDING, ...change });
-  const project = { restriction: 'stop_publish', reason: 'budget_exceeded' } as const;
+  const project = { name: 'production', restriction: 'stop_publish' } as const;
 
   it.each<[Partial<Standing>, string | undefined]>([
     [{ state: 'past_due', reason: 'payment_overdue' }, 'invoices'],
@@ -96,7 +102,7 @@ describe('the banner', () => {
   it("shows a project's budget only where it restricts more", () => {
     const titleWith = (restriction: Standing['restriction']) =>
       standingBanner(standing({ state: 'restricted', restriction, reason: 'payment_overdue' }), project)?.title;
-    expect(titleWith('block_growth')).toContain('budget of this project');
+    expect(titleWith('block_growth')).toContain('budget of project production');
     expect(titleWith('stop_all')).toContain('overdue');
   });
 });
@@ -105,4 +111,20 @@ it('offers the 249 countries of ISO 3166-1', () => {
   const codes = countries().map(({ value }) => value);
   expect(codes).toHaveLength(249);
   expect(codes.filter((code) => ['GB', 'UK', 'EU', 'SU'].includes(code))).toEqual(['GB']);
+});
+
+it.each([
+  ['subscription.changed', 'subscription', { plan: 'pro' }, 'Subscription pro changed'],
+  ['invoice.marked_paid', 'invoices/inv_1/actions/mark-paid', {}, 'Invoice inv_1 marked paid'],
+  ['billing_profile.updated', 'billing-profile', {}, 'Billing profile changed'],
+])('words the audit event %s', (action, path, details, sentence) => {
+  const actor = { kind: 'user', id: 'usrp_1', name: 'Ines', token_id: null } as const;
+  const { what, name, did } = auditWords({
+    action,
+    resource: `/v1/orgs/org_1/${path}`,
+    result: 'success',
+    details,
+    actor,
+  });
+  expect([what, name, did].filter(Boolean).join(' ')).toBe(sentence);
 });

@@ -39,7 +39,7 @@ export function readBudget(form: BudgetForm, currency: string) {
   const readings = {
     name: required(name ? value(name) : EMPTY, 'A name is needed.'),
     amount: readPositiveMoney(form.amount, currency),
-    thresholds: required(readPercentages(form.thresholds), 'At least one percentage is needed.'),
+    thresholds: readPercentages(form.thresholds),
     recipients: readEmails(form.recipients),
   };
   const problems = problemsOf(readings);

@@ -30,13 +30,18 @@ export function isSize(name: string): boolean {
 
 const BINARY = ['TiB', 'GiB', 'MiB', 'KiB'].map((unit, i) => [unit, 1024 ** (4 - i)] as const);
 
-/** A limit or a share of it. A size that is round in GiB or MiB is shown so, as plans state it. */
-export function limitText(name: string, amount: number): string {
+const isBinary = (size: number) => size > 0 && size % 1024 === 0 && size % 1e6 !== 0;
+
+/**
+ * A limit or a share of it. Plans state sizes in GiB and people often in GB; `like` is the value whose kind of unit is
+ * used, so that the figures of one sum add up. Sizes are rounded down.
+ */
+export function limitText(name: string, amount: number, like = amount): string {
   if (amount < 0) return 'no limit';
   if (!isSize(name)) return count(amount);
-  const [unit, size] = BINARY.find(([, size]) => amount >= size && amount % (size / 8) === 0) ?? [];
-  const binary = size && amount % 1e6 !== 0 && amount / size < 1e5;
-  return binary ? `${(amount / size).toLocaleString('en-GB')} ${unit}` : bytes(amount);
+  const [unit, size] = BINARY.find(([, size]) => amount >= size) ?? [];
+  if (!size || !isBinary(like < 0 ? amount : like)) return bytes(amount);
+  return `${(Math.floor((amount / size) * 100) / 100).toLocaleString('en-GB')} ${unit}`;
 }
 
 export function exactLimitText(name: string, amount: number): string {
@@ -48,7 +53,7 @@ export function overrideText({ name, allowed, plan_allowed: plan }: OrgLimit): s
   if (allowed === plan) return null;
   if (allowed < 0) return 'no limit';
   if (plan < 0) return `set to ${limitText(name, allowed)}`;
-  return `${allowed > plan ? '+' : '−'} ${limitText(name, Math.abs(allowed - plan))}`;
+  return `${allowed > plan ? '+' : '−'} ${limitText(name, Math.abs(allowed - plan), plan)}`;
 }
 
 /** A use of -1 means that an account has no limit, which exceeds any pool. */
@@ -58,8 +63,8 @@ export function isOver({ allowed, used }: Pick<OrgLimit, 'allowed' | 'used'>): b
 
 export function leftText(limit: OrgLimit): string {
   if (limit.allowed < 0) return 'no limit';
-  if (!isOver(limit)) return limitText(limit.name, limit.allowed - limit.used);
-  return limit.used < 0 ? 'over' : `${limitText(limit.name, limit.used - limit.allowed)} over`;
+  if (!isOver(limit)) return limitText(limit.name, limit.allowed - limit.used, limit.plan_allowed);
+  return limit.used < 0 ? 'over' : `${limitText(limit.name, limit.used - limit.allowed, limit.plan_allowed)} over`;
 }
 
 /** Help for a field of the account's limits form. `own` is the account's saved value. */
@@ -67,7 +72,7 @@ export function poolHelp(limits: readonly OrgLimit[], field: LimitField, own: nu
   const name = PLAN_LIMITS.find((entry) => entry.field === field)?.name;
   const limit = limits.find((entry) => entry.name === name);
   if (!limit || limit.allowed < 0) return null;
-  const text = (amount: number) => limitText(limit.name, amount);
+  const text = (amount: number) => limitText(limit.name, amount, limit.plan_allowed);
   if (limit.scope === 'account') return `The plan allows ${text(limit.allowed)}.`;
   if (isOver(limit)) return `The pool of ${text(limit.allowed)} is exceeded; this can only be lowered.`;
   const left = limit.allowed - limit.used;
@@ -75,7 +80,7 @@ export function poolHelp(limits: readonly OrgLimit[], field: LimitField, own: nu
 }
 
 export function excessText({ limit, allowed, used }: Excess): string {
-  const now = used < 0 ? 'an account has no limit' : `${limitText(limit, used)} handed out`;
+  const now = used < 0 ? 'an account has no limit' : `${limitText(limit, used, allowed)} handed out`;
   return `${limitLabel(limit)}: ${now}, the plan allows ${limitText(limit, allowed)}.`;
 }
 

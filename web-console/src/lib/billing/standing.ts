@@ -30,7 +30,7 @@ export interface Banner {
   remedy: { page: 'invoices' | 'budgets' | 'plan'; act: string } | null;
 }
 
-type Cause = Pick<Standing, 'restriction' | 'reason'>;
+type Cause = Pick<Standing, 'restriction'>;
 
 const strength = (cause: Cause) => Object.keys(EFFECTS).indexOf(cause.restriction);
 const sentences = (...parts: (string | null | false)[]) => parts.filter(Boolean).join(' ');
@@ -42,7 +42,7 @@ function restricted(cause: Cause, title: string, advice: string, remedy: Banner[
 
 function budget(cause: Cause, whose: string): Banner {
   const advice = 'Raise the budget, lift it for 24 hours, or wait for next month.';
-  return restricted(cause, `A budget of this ${whose} is used up.`, advice, { page: 'budgets', act: 'Open budgets' });
+  return restricted(cause, `A budget of ${whose} is used up.`, advice, { page: 'budgets', act: 'Open budgets' });
 }
 
 function overdue(standing: Standing): Banner {
@@ -52,21 +52,21 @@ function overdue(standing: Standing): Banner {
     next && at ? `Unpaid, the organisation is ${STATES[next].word.toLowerCase()} from ${dayText(at)}.` : null;
   if (standing.restriction === 'none') {
     const text = sentences('Clients are not affected yet.', ahead);
-    return { tone: 'watch', stopsAll: false, title: 'An invoice is overdue.', text, remedy };
+    return { tone: 'watch', stopsAll: false, title: 'An invoice is unpaid.', text, remedy };
   }
   const title = `This organisation is ${STATES[state].word.toLowerCase()}: an invoice is overdue.`;
   return restricted(standing, title, sentences('Paying restores service by itself.', ahead), remedy);
 }
 
 /** The worst of the organisation's standing and the restriction of the open project; null while all is well. */
-export function standingBanner(standing: Standing, project?: Cause): Banner | null {
-  if (project && strength(project) > strength(standing)) return budget(project, 'project');
+export function standingBanner(standing: Standing, project?: Cause & { name: string }): Banner | null {
+  if (project && strength(project) > strength(standing)) return budget(project, `project ${project.name}`);
   if (standing.restriction === 'none') return standing.state === 'past_due' ? overdue(standing) : null;
   switch (standing.reason) {
     case 'payment_overdue':
       return overdue(standing);
     case 'budget_exceeded':
-      return budget(standing, 'organisation');
+      return budget(standing, 'this organisation');
     case 'allowance_used':
       return restricted(standing, "This month's allowance is used up.", 'Upgrade, or wait for next month.', {
         page: 'plan',

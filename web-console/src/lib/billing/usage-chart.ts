@@ -28,7 +28,9 @@ export function slotText(time: number, granularity: Granularity): string {
 /** The top of an axis: the least round multiple of `unit` that holds `most` and has a round half. */
 export function axisTop(most: bigint, unit = 1n): bigint {
   for (let power = unit; ; power *= 10n) {
-    const top = [2n, 4n, 6n, 8n, 10n].map((digit) => digit * power).find((candidate) => candidate >= most);
+    const top = [2n, 4n, 6n, 8n, 10n, 12n, 16n, 20n, 30n]
+      .map((digit) => digit * power)
+      .find((candidate) => candidate >= most);
     if (top) return top;
   }
 }

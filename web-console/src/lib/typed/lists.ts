@@ -1,5 +1,5 @@
 import { emailProblem } from '../roles';
-import { readPercent } from './count';
+import { readCount } from './count';
 import { EMPTY, type Reading, tidy, value, wrong } from './reading';
 
 /** Addresses as a mail program copies them: separated by commas, semicolons, spaces or lines, with or without names. */
@@ -13,7 +13,7 @@ export function readEmails(typed: string): Reading<string[]> {
   return problem ? wrong(problem) : value([...new Set(addresses)]);
 }
 
-/** Whole percentages from 1 to 100, ascending: `50, 80, 100`, `50% 80%`. */
+/** Whole percentages from 1 to 1000, ascending: `50, 80, 100`, `50% 80%`. */
 export function readPercentages(typed: string): Reading<number[]> {
   const words = tidy(typed)
     .replace(/ ?%/g, ' ')
@@ -22,9 +22,9 @@ export function readPercentages(typed: string): Reading<number[]> {
   if (words.length === 0) return EMPTY;
   const shares = new Set<number>();
   for (const word of words) {
-    const reading = readPercent(word);
-    if (reading.state !== 'value' || reading.value === 0)
-      return wrong(`${word} is not a whole percentage from 1 to 100.`);
+    const reading = readCount(word);
+    if (reading.state !== 'value' || reading.value === 0 || reading.value > 1000)
+      return wrong(`${word} is not a whole percentage from 1 to 1000.`);
     shares.add(reading.value);
   }
   return value([...shares].sort((a, b) => a - b));

@@ -78,18 +78,18 @@ export function BudgetDialog({ budget, summary, onClose }: Props) {
           help={`${money(spent, currency)} spent this month.`}
         />
       </div>
-      <PlainField label="Mail at these percentages" {...field('thresholds')} />
+      <PlainField label="Mail at these percentages" optional {...field('thresholds')} />
       <LinesField
-        label="Recipients"
+        label="More recipients"
         {...field('recipients')}
-        help="Addresses, one a line. Without any, the billing contacts get the mails."
+        help="Addresses, one a line. Owners and billing contacts always get the mails."
       />
       <Choice
         label="When it is used up"
         value={form.action}
         options={BUDGET_ACTIONS}
         onChange={(action) => setForm({ ...form, action })}
-        help={`${effect} Stored messages are kept.`}
+        help={form.action === 'alert' ? effect : `${effect} Stored messages are kept.`}
       />
       {body && form.action !== 'alert' && spent >= body.amount ? (
         <Note tone="watch" title="This amount is already spent.">

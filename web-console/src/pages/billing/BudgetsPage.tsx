@@ -11,6 +11,7 @@ import { ErrorLine } from '../../ui/ErrorPanel';
 import { FormDialog } from '../../ui/FormDialog';
 import { StateMark } from '../../ui/StateMark';
 import { Empty } from '../../ui/states';
+import { CopyTerraform } from '../../ui/Terraform';
 import { BudgetBar } from './BudgetBar';
 import { BudgetDialog } from './BudgetDialog';
 import { BillingHead, BillingRead } from './parts';
@@ -36,7 +37,7 @@ function DeleteDialog({ budget, onClose }: { budget: Budget; onClose: () => void
       call={call}
       onSubmit={remove}
     >
-      <p>Its mails stop{budget.enforced ? ', and its restriction ends' : ''}. Costs are no longer watched by it.</p>
+      <p>Its mails stop{budget.enforced ? ', and its restriction ends' : ''}.</p>
     </FormDialog>
   );
 }
@@ -79,11 +80,11 @@ function BudgetItem({ budget, onEdit }: { budget: Budget; onEdit: () => void }) 
           <dt>Mails at</dt>
           <dd>
             {budget.thresholds
-              .map((percent) => `${percent}%${budget.fired.includes(percent) ? ' (sent)' : ''}`)
-              .join(', ')}
+              .map((percent) => `${percent}%${budget.fired.includes(percent) ? ' (reached)' : ''}`)
+              .join(', ') || 'no percentage'}
           </dd>
           <dt>Mails to</dt>
-          <dd>{budget.recipients.join(', ') || 'the billing contacts'}</dd>
+          <dd>{['owners', 'billing contacts', ...budget.recipients].join(', ')}</dd>
         </dl>
         <div className="line wrap">
           {budget.enforced ? (
@@ -94,6 +95,7 @@ function BudgetItem({ budget, onEdit }: { budget: Budget; onEdit: () => void }) 
           <Button blocked={readOnly} onClick={onEdit}>
             Change
           </Button>
+          <CopyTerraform kind="budget" object={{ ...budget, organization_id: org }} what={`budget ${budget.name}`} />
           <Button look="ghost" blocked={readOnly} onClick={() => setDeleting(true)}>
             Delete
           </Button>

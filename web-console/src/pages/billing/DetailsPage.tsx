@@ -7,6 +7,7 @@ import { Button } from '../../ui/Button';
 import { ErrorLine } from '../../ui/ErrorPanel';
 import { LinesField, Locked, PlainField, SelectField } from '../../ui/FormFields';
 import { Section } from '../../ui/Page';
+import { CopyTerraform } from '../../ui/Terraform';
 import { BillingHead, BillingRead } from './parts';
 import { goToProvider, useChange } from './use-change';
 import { useOrg } from './use-org';
@@ -49,7 +50,7 @@ function ProfileEditor({ profile }: { profile: BillingProfile }) {
       <PlainField label="Street and number" {...field('address_line1')} />
       <PlainField label="Second address line" optional {...field('address_line2')} />
       <div className="pair stacks">
-        <PlainField label="Postal code" {...field('postal_code')} />
+        <PlainField label="Postal code" optional {...field('postal_code')} />
         <PlainField label="City" {...field('city')} />
         <PlainField label="State or region" optional {...field('region')} />
         <SelectField label="Country" options={countryOptions} {...field('country')} />
@@ -64,7 +65,7 @@ function ProfileEditor({ profile }: { profile: BillingProfile }) {
       <LinesField
         label="Billing contacts"
         {...field('emails')}
-        help="Addresses for invoices and reminders, one a line."
+        help="Addresses, one a line. They get invoices and reminders, as the owners do."
       />
       {profile.currency_fixed ? (
         <Locked label="Currency" value={profile.currency} why="It is fixed since the first invoice or credit." />
@@ -145,6 +146,15 @@ export function DetailsPage() {
     <>
       <BillingHead
         title="Billing details"
+        actions={
+          query.data && (
+            <CopyTerraform
+              kind="billing_profile"
+              object={{ ...query.data, organization_id: org }}
+              what="the billing details"
+            />
+          )
+        }
         facts="They are printed on new invoices. Issued invoices stay as they are."
       />
       <BillingRead query={query} what="billing details">

@@ -25,7 +25,7 @@ function Hours({ invoice, line, meter }: { invoice: string; line: InvoiceLine; m
           <p className="ink2">
             {line.kind === 'usage'
               ? HOW_BILLED[meter]
-              : 'This line corrects an earlier invoice by usage that was reported late.'}
+              : 'This line corrects an earlier invoice. These are all the hours, with those that were reported late.'}
           </p>
           <QuantityTable
             caption={`Hours of ${line.description}`}
@@ -47,7 +47,7 @@ function Hours({ invoice, line, meter }: { invoice: string; line: InvoiceLine; m
 /** What a line without hours covers. */
 function Span({ line: { period_start: start, period_end: end } }: { line: InvoiceLine }) {
   const span = start && end ? ` It covers ${hourText(start)} to ${hourText(end)} UTC.` : '';
-  return <p className="ink2">This line does not depend on usage.{span}</p>;
+  return <p className="ink2">No metered hours are behind this line.{span}</p>;
 }
 
 function arithmetic(line: InvoiceLine, currency: string): string {
@@ -107,8 +107,8 @@ export function InvoiceLines({ invoice }: { invoice: Invoice }) {
       <tfoot>
         <SumRow label="Subtotal" value={text(invoice.subtotal)} />
         <SumRow label={`Tax, ${decimalText(invoice.tax_rate)}%`} value={text(invoice.tax)} />
-        <SumRow label="Total" value={text(invoice.total)} strong />
         {invoice.credits_applied ? <SumRow label="Credits applied" value={text(-invoice.credits_applied)} /> : null}
+        <SumRow label="Total" value={text(invoice.total)} strong />
         {invoice.amount_paid ? <SumRow label="Paid" value={text(-invoice.amount_paid)} /> : null}
         <SumRow label="To pay" value={text(invoice.amount_due)} strong />
       </tfoot>

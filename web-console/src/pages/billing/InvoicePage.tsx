@@ -51,7 +51,7 @@ function Payment({ invoice }: { invoice: Invoice }) {
         {invoice.payment_instructions ? (
           <>
             <p>
-              Transfer <b>{due}</b> with the reference <span className="mono">{invoice.number}</span>.
+              Amount <b>{due}</b>, reference <span className="mono">{invoice.number}</span>.
             </p>
             <p className="as-typed ink2">{invoice.payment_instructions}</p>
           </>

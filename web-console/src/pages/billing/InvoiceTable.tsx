@@ -13,7 +13,7 @@ export function InvoiceState({ invoice, now }: { invoice: InvoiceSummary; now?: 
   if (status === 'uncollectible') return <StateMark state="fault">Uncollectible</StateMark>;
   if (due && now && Date.parse(due) < Date.parse(now))
     return <StateMark state="watch">Overdue since {dayText(due)}</StateMark>;
-  return <StateMark state="work">{due ? `Due ${dayText(due)}` : 'Open'}</StateMark>;
+  return <StateMark state="stale">{due ? `Due ${dayText(due)}` : 'Open'}</StateMark>;
 }
 
 interface Props {

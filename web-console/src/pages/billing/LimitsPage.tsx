@@ -32,7 +32,7 @@ const COUNTED: Record<string, string> = {
 };
 
 function Amount({ limit, amount }: { limit: OrgLimit; amount: number }) {
-  const text = limitText(limit.name, amount);
+  const text = limitText(limit.name, amount, limit.plan_allowed);
   return <Exact value={text} exact={exactLimitText(limit.name, amount)} />;
 }
 
@@ -81,7 +81,7 @@ function Shares({ org, limit }: { org: string; limit: OrgLimit }) {
       {unseen > 0 ? (
         <li>
           <span className="ink2">Other accounts</span>
-          <span className="num">{limitText(limit.name, unseen)}</span>
+          <span className="num">{limitText(limit.name, unseen, limit.plan_allowed)}</span>
         </li>
       ) : null}
       {limit.parts.length === 0 && unseen <= 0 ? <li className="ink2">No account has a share.</li> : null}
@@ -103,7 +103,8 @@ function PoolRow({ org, limit, first }: { org: string; limit: OrgLimit; first: b
           </RowButton>
           <div className="only-phone tiny ink3">
             Plan {plan}
-            {override ? `, override ${override}` : ''}, handed out {limitText(limit.name, limit.used)}
+            {override ? `, override ${override}` : ''}, handed out{' '}
+            {limitText(limit.name, limit.used, limit.plan_allowed)}
           </div>
         </td>
         <td className="num from-desk">

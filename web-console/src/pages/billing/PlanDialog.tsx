@@ -25,6 +25,7 @@ function Charge({ org, preview }: { org: string; preview: SubscriptionPreview })
           ))}
           <SumRow label="Subtotal" value={text(preview.subtotal)} />
           <SumRow label="Tax" value={text(preview.tax)} />
+          {preview.credits_applied ? <SumRow label="Credits applied" value={text(-preview.credits_applied)} /> : null}
           <SumRow label="Total" value={text(preview.total)} strong />
         </tbody>
       </table>
@@ -43,10 +44,12 @@ function Charge({ org, preview }: { org: string; preview: SubscriptionPreview })
 function Obstacles({ org, plan, preview }: { org: string; plan: Plan; preview: SubscriptionPreview }) {
   const incomplete = useBillingProfile(org).data?.complete === false && plan.price > 0;
   if (preview.excess.length === 0 && preview.blockers.length === 0) return null;
+  // One blocker repeats the excess with the API's names and raw bytes.
+  const others = preview.blockers.filter((text) => !preview.excess.some(({ limit }) => text.includes(`${limit} (`)));
   return (
     <Note tone="watch" title={`Before you can change to ${plan.name}`}>
       <ul>
-        {[...preview.blockers, ...preview.excess.map(excessText)].map((text) => (
+        {[...others, ...preview.excess.map(excessText)].map((text) => (
           <li key={text}>{text}</li>
         ))}
       </ul>

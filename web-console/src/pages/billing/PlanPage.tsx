@@ -10,6 +10,7 @@ import { Button } from '../../ui/Button';
 import { ErrorLine } from '../../ui/ErrorPanel';
 import { Section } from '../../ui/Page';
 import { StateMark } from '../../ui/StateMark';
+import { CopyTerraform } from '../../ui/Terraform';
 import { BillingHead, BillingRead } from './parts';
 import { PlanDialog } from './PlanDialog';
 import { useChange } from './use-change';
@@ -63,6 +64,13 @@ function Scheduled({ subscription: { plan, scheduled, etag } }: { subscription: 
   const { org, readOnly } = useOrg();
   const { call, run, busy } = useChange();
   if (!scheduled) return null;
+  if (scheduled.plan === plan.key) {
+    return (
+      <Section first title={`${plan.name} moves to version ${scheduled.version} on ${dayText(scheduled.effective_at)}`}>
+        <p className="ink2">Your present terms are shown below. The mail that announced the move has the new ones.</p>
+      </Section>
+    );
+  }
   const withdraw = () =>
     run(etag, async () => {
       await api.PUT('/v1/orgs/{org}/subscription', {
@@ -105,9 +113,9 @@ function Comparison({ subscription }: { subscription: Subscription }) {
       {({ data: offered }) => {
         // The organisation's own version stands in for the newest one; its plan may also not be public.
         const plans = [...offered.filter((plan) => plan.key !== own.key), own].sort((a, b) => a.price - b.price);
-        const free = offered.find((plan) => plan.price === 0);
+        const free = offered.find((plan) => plan.default);
         const action = (plan: Plan) => {
-          if (plan.key === scheduled?.plan)
+          if (plan !== own && plan.key === scheduled?.plan)
             return <StateMark state="work">From {dayText(scheduled.effective_at)}</StateMark>;
           if (plan !== own) {
             return (
@@ -157,6 +165,15 @@ export function PlanPage() {
     <>
       <BillingHead
         title="Plan"
+        actions={
+          query.data && (
+            <CopyTerraform
+              kind="subscription"
+              object={{ ...query.data, organization_id: org }}
+              what="the subscription"
+            />
+          )
+        }
         facts={`${trial}An upgrade holds at once, a downgrade from the end of the month. Prices are before tax.`}
       />
       <BillingRead query={query} what="the subscription">

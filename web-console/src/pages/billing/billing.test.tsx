@@ -87,6 +87,7 @@ it('does not send a downgrade that does not fit', async () => {
   const { user, state } = renderApp(`${B}/plan`, freightState());
   await user.click(await screen.findByText('Cancel subscription'));
   await screen.findByText('Connections: 400 handed out, the plan allows 150.');
+  expect(screen.queryByText(/storage_bytes/)).toBeNull();
   await user.click(screen.getByText('Schedule change'));
   expect(isBlocked('Schedule change')).toBe(true);
   expect(state.billing.scheduled).toBeNull();
@@ -127,17 +128,19 @@ it("lifts a project's budget, which takes the banner away", async () => {
     { project_id: IDS.project, restriction: 'stop_publish', reason: 'budget_exceeded' },
   ];
   const { user } = renderApp(`${B}/budgets`, state);
-  await screen.findByText('A budget of this project is used up.');
+  await screen.findByText('A budget of project production is used up.');
   await user.click(await screen.findByText('Lift for 24 hours'));
   await screen.findByText(/lifted until 19 Dec 2026 09:30 UTC/);
-  await expect.poll(() => screen.queryByText('A budget of this project is used up.')).toBeNull();
+  await expect.poll(() => screen.queryByText('A budget of project production is used up.')).toBeNull();
 });
 
 it('opens a line of an invoice onto all its hours', async () => {
   const { user } = renderApp(`${B}/invoices/inv_11`, freightState());
   await user.click(await screen.findByText('Data out'));
   await user.click(await screen.findByText('More hours'));
-  await expect.poll(() => screen.getByLabelText('Hours of Data out').querySelectorAll('tbody tr').length).toBe(130);
+  await expect
+    .poll(() => screen.getByLabelText('Hours of Data out').querySelectorAll('td:first-child').length)
+    .toBe(130);
 });
 
 it('does not overwrite billing details that were changed meanwhile', async () => {

@@ -1,7 +1,7 @@
 import type { Capacity } from '../../api/billing-types';
 import { useCapacity } from '../../api/staff';
-import { limitText, PLAN_LIMITS } from '../../lib/billing/limits';
-import { bytes, plural } from '../../lib/format';
+import { isSize, PLAN_LIMITS } from '../../lib/billing/limits';
+import { bytes, count, plural } from '../../lib/format';
 import { LevelRow } from '../../ui/LevelRow';
 import { PageHead, Section } from '../../ui/Page';
 import { BillingRead } from '../billing/parts';
@@ -63,7 +63,7 @@ function Allocation({ capacity: { nodes, allocated, unlimited_tenants: unlimited
           {PLAN_LIMITS.filter(({ name }) => name in allocated).map(({ name, label }) => (
             <tr key={name}>
               <td>{label}</td>
-              <td className="num">{limitText(name, allocated[name] ?? 0)}</td>
+              <td className="num">{(isSize(name) ? bytes : count)(allocated[name] ?? 0)}</td>
               <td className="num ink2">{inCluster(name)}</td>
             </tr>
           ))}

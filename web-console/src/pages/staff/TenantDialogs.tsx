@@ -76,7 +76,7 @@ export function AssignPlanDialog({ tenant, onClose }: TenantDialogProps) {
   return (
     <StaffDialog
       act="Assign plan"
-      lead={`${tenant.name} is on ${tenant.plan.name}. The new plan holds at once.`}
+      lead={`${tenant.name} is on ${tenant.plan.name}. The new plan holds at once, even if the tenant is over its limits. The next monthly invoice settles the fees.`}
       problem={plan ? undefined : 'Choose a plan.'}
       content={plan}
       onClose={onClose}

@@ -1,5 +1,5 @@
 import { screen, within } from '@testing-library/react';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { freightState } from '../../../testing/freight';
 import { IDS } from '../../../testing/ids';
 import { renderApp } from '../../../testing/render-app';
@@ -47,7 +47,7 @@ it('suspends with a reason and a note, and restores', async () => {
   ).toBe('true');
   await send('Suspend tenant', { Note: 'Spam relay' });
   expect(billing.staffAudit[0]?.details).toEqual({ reason: 'abuse', note: 'Spam relay' });
-  await user.click(screen.getByText('Restore tenant'));
+  await user.click(await screen.findByText('Restore tenant'));
   await send('Restore tenant', { Note: 'Cleared' });
   expect(billing.standing.state).toBe('active');
 });
@@ -63,9 +63,25 @@ it('sends typed sizes, times and amounts as exact values', async () => {
   });
   await user.click(screen.getByText('Grant credit'));
   await send('Grant credit', { Amount: '1 000,10', Reason: 'Outage' });
-  await user.click(screen.getByLabelText('Approve $1,000.10'));
+  await user.click(await screen.findByLabelText('Approve $1,000.10'));
   await expect.poll(() => billing.credits[0]).toMatchObject({ amount: 100_010, state: 'granted', expires_at: null });
   await user.click(screen.getByLabelText('Mark paid PS-2026-001142'));
   await send('Mark paid', { Reference: 'Statement 48' });
   expect(billing.invoices[0]).toMatchObject({ status: 'paid', amount_paid: 10_209 });
+});
+
+it('repeats a grant under the same key after billing gave no answer', async () => {
+  const { user, api, billing } = asStaff();
+  await user.click(await screen.findByText('Grant credit'));
+  const dialog = within(await screen.findByRole('dialog'));
+  await user.type(dialog.getByLabelText('Amount in USD'), '5');
+  const handle = vi.spyOn(api, 'handle');
+  billing.away = true;
+  await user.type(dialog.getByLabelText('Reason'), 'x{Enter}');
+  await dialog.findByText('The billing service does not answer.');
+  billing.away = false;
+  await user.click(dialog.getByText('Grant credit', { selector: 'button' }));
+  await screen.findByText('Credit of $5.00 granted.');
+  const keys = handle.mock.calls.flatMap(([request]) => request.headers.get('idempotency-key') ?? []);
+  expect(keys).toEqual([keys[0], keys[0]]);
 });
