@@ -5465,6 +5465,8 @@ export interface components {
             price: number;
             /** Format: int64 */
             trial_days: number;
+            /** @description New organisations start on it, and a cancellation leads to it. */
+            default: boolean;
             /** @description By `LimitName`; -1 is unlimited. */
             limits: {
                 [key: string]: number;
@@ -5622,6 +5624,11 @@ export interface components {
              * @description In the minor unit of the currency.
              */
             tax: number;
+            /**
+             * Format: int64
+             * @description Taken from the credit balance and subtracted from `total`. In the minor unit of the currency.
+             */
+            credits_applied: number;
             /**
              * Format: int64
              * @description In the minor unit of the currency.
