@@ -172,10 +172,10 @@ class MeteringAccountTest {
                 resolver: { type: full, dir: "%s" }
                 jetstream: { store_dir: "%s" }
                 """.formatted(
-                        file("operator.conf"),
-                        file("metering.conf").replace("}", ", interval: \"200ms\" }"),
-                        folder.resolve("resolver"),
-                        folder.resolve("js")));
+                                file("operator.conf"),
+                                file("metering.conf").replace("}", ", interval: \"200ms\" }"),
+                                folder.resolve("resolver"),
+                                folder.resolve("js")));
     }
 
     /** Publishes a message in a new account, and returns the account's public key. */

@@ -42,7 +42,7 @@ final class LedStreams {
         for (StreamRuntime stream : streams.subList(first, end)) {
             if (counts(stream)) {
                 StreamMachine machine = stream.machine();
-                long bytes = machine.store().state().bytes() * machine.config().numReplicas();
+                long bytes = machine.store().bytes() * machine.config().numReplicas();
                 measured.add(new LedStream(stream, stream.account().name(), bytes, now));
             }
         }

@@ -84,7 +84,8 @@ final class JetStreamPart implements JetStreamSource {
             JetStreamOptions own = plain.toBuilder()
                     .disk(disk)
                     .systemAccount(broker.accounts().system().name())
-                    .meteringAccount(options.metering() == null ? "" : options.metering().account())
+                    .meteringAccount(
+                            options.metering() == null ? "" : options.metering().account())
                     .build();
             ClusterPart cluster = ClusterPart.open(
                     broker, options, identity.name(), disk, own.storeDirectory(), accounts, begunNanos);

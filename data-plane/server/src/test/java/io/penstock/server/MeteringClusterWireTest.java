@@ -53,8 +53,8 @@ class MeteringClusterWireTest {
             List<Subscription> subscriptions = List.of(first.subscribe("a"), second.subscribe("a"));
             first.subscribe("ready.1");
             second.subscribe("ready.2");
-            eventually(() -> assertThat(nodes.node(from).get("routez?subs=1").body())
-                    .contains("ready.1", "ready.2"));
+            eventually(() ->
+                    assertThat(nodes.node(from).get("routez?subs=1").body()).contains("ready.1", "ready.2"));
             for (int i = 0; i < 100; i++) {
                 publisher.publish("a", new byte[1_000]);
             }
@@ -64,14 +64,15 @@ class MeteringClusterWireTest {
                 }
             }
         }
-        eventually(() -> assertThat(nodes.node(from).get("routez?subs=1").body()).doesNotContain("ready."));
+        eventually(
+                () -> assertThat(nodes.node(from).get("routez?subs=1").body()).doesNotContain("ready."));
     }
 
     @Test
     void countsTrafficAndStorageOnceAcrossRoutesAndAKill() throws Exception {
         try (TestingUsage usage = new TestingUsage(client(nodes.node(0), "b"))) {
-            eventually(
-                    () -> assertThat(usage.info().getConfiguration().getReplicas()).isEqualTo(3));
+            eventually(() ->
+                    assertThat(usage.info().getConfiguration().getReplicas()).isEqualTo(3));
             sendAcross(0);
             usage.await("A", "out_bytes", 200_000);
             usage.await("A", "in_bytes", 100_000);
@@ -113,13 +114,15 @@ class MeteringClusterWireTest {
         int leader = Integer.parseInt(stream[0].getClusterInfo().getLeader().substring(1));
         try (TestingUsage usage = new TestingUsage(client(nodes.node((leader + 1) % 3), "b"))) {
             usage.await("A", "stored_bytes", bytes);
-            eventually(() -> assertThat(usage.total("A", "storage_byte_seconds")).isGreaterThan(2 * bytes));
+            eventually(
+                    () -> assertThat(usage.total("A", "storage_byte_seconds")).isGreaterThan(2 * bytes));
 
             nodes.kill(leader);
-            eventually(() -> assertThat(usage.reports().getLast().get("node").asText())
-                    .isNotEqualTo("n" + leader));
+            eventually(() ->
+                    assertThat(usage.reports().getLast().get("node").asText()).isNotEqualTo("n" + leader));
             long before = usage.total("A", "storage_byte_seconds");
-            eventually(() -> assertThat(usage.total("A", "storage_byte_seconds")).isGreaterThan(before + bytes));
+            eventually(
+                    () -> assertThat(usage.total("A", "storage_byte_seconds")).isGreaterThan(before + bytes));
 
             long counted = usage.total("A", "storage_byte_seconds");
             assertThat(counted).isLessThanOrEqualTo(bytes * (System.currentTimeMillis() - begun) / 1000);

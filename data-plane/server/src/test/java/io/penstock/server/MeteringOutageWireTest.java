@@ -96,7 +96,8 @@ class MeteringOutageWireTest {
             assertThat(made.getMaxBytes()).isEqualTo(1 << 20);
 
             usage.streams()
-                    .updateStream(StreamConfiguration.builder(made).maxMessages(1).build());
+                    .updateStream(
+                            StreamConfiguration.builder(made).maxMessages(1).build());
             publish(node, 20);
             publish(node, 3);
             eventually(() -> assertThat(node.get("metrics").body())
@@ -110,8 +111,8 @@ class MeteringOutageWireTest {
 
             configure("metering { account: m, interval: \"200ms\", max_bytes: 2MB }");
             node.signal("HUP");
-            eventually(
-                    () -> assertThat(usage.info().getConfiguration().getMaxBytes()).isEqualTo(2 << 20));
+            eventually(() ->
+                    assertThat(usage.info().getConfiguration().getMaxBytes()).isEqualTo(2 << 20));
         }
     }
 }

@@ -26,7 +26,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -73,11 +75,23 @@ class MeteringWireTest {
 
     private static Path configure(String... further) throws IOException {
         String plain = Stream.concat(
-                        Stream.of("m", "tcp", "tls", "ws", "js", "slow", "late", "stranger", "stored"),
+                        Stream.of(
+                                "m",
+                                "tcp",
+                                "tls",
+                                "ws",
+                                "js",
+                                "slow",
+                                "late",
+                                "latetls",
+                                "latews",
+                                "stranger",
+                                "stored"),
                         Stream.of(further))
                 .map(name -> "%1$s { jetstream: enabled, users: [{user: %1$s, password: %1$s}] }".formatted(name))
                 .collect(Collectors.joining("\n"));
-        return Files.writeString(directory.resolve("node.conf"), """
+        return Files.writeString(
+                directory.resolve("node.conf"), """
                 listen: "127.0.0.1:-1"
                 http: "127.0.0.1:-1"
                 tls { timeout: 60, %s }
@@ -112,7 +126,8 @@ class MeteringWireTest {
     }
 
     private static long size(Message message) {
-        return message.getData().length + (message.hasHeaders() ? message.getHeaders().serializedLength() : 0);
+        return (long) message.getData().length
+                + (message.hasHeaders() ? message.getHeaders().serializedLength() : 0);
     }
 
     @ParameterizedTest
@@ -153,7 +168,8 @@ class MeteringWireTest {
             client.publish(
                     "$JS.API.CONSUMER.CREATE.S",
                     "answer",
-                    bytes("{\"stream_name\":\"S\",\"config\":{\"deliver_subject\":\"deliver\",\"ack_policy\":\"none\"}}"));
+                    bytes(
+                            "{\"stream_name\":\"S\",\"config\":{\"deliver_subject\":\"deliver\",\"ack_policy\":\"none\"}}"));
             bytes += size(answers.nextMessage(PATIENCE));
             for (int size : SIZES) {
                 client.publish("s", "answer", new byte[size]);
@@ -182,26 +198,40 @@ class MeteringWireTest {
     }
 
     /** A subscriber of {@code a} that reads nothing until it is asked to. */
-    private static Socket silentSubscriber(String user) throws IOException {
+    private static Socket silentSubscriber(String user, boolean tls) throws Exception {
         Socket socket = new Socket();
         socket.setReceiveBufferSize(16_384);
         socket.setSoTimeout((int) PATIENCE.toMillis());
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), node.port("nats")));
-        socket.getOutputStream()
-                .write(bytes("CONNECT {\"verbose\":false,\"user\":\"%1$s\",\"pass\":\"%1$s\"}\r\nSUB a 1\r\nPING\r\n"
-                        .formatted(user)));
-        StringBuilder head = new StringBuilder();
-        while (!head.toString().endsWith("PONG\r\n")) {
-            int next = socket.getInputStream().read();
-            assertThat(next).isNotNegative();
-            head.append((char) next);
+        readUpTo(socket, "\r\n");
+        if (tls) {
+            socket =
+                    authority.client(null).getSocketFactory().createSocket(socket, "localhost", socket.getPort(), true);
         }
+        socket.getOutputStream().write(bytes(subscribing(user)));
+        readUpTo(socket, "PONG\r\n");
         return socket;
     }
 
+    private static String subscribing(String user) {
+        return "CONNECT {\"verbose\":false,\"user\":\"%1$s\",\"pass\":\"%1$s\"}\r\nSUB a 1\r\nPING\r\n".formatted(user);
+    }
+
+    private static void readUpTo(Socket socket, String end) throws IOException {
+        StringBuilder read = new StringBuilder();
+        while (!read.toString().endsWith(end)) {
+            int next = socket.getInputStream().read();
+            assertThat(next).isNotNegative();
+            read.append((char) next);
+        }
+    }
+
     private static void publishLarge(String user, int count) throws Exception {
+        publish(user, count, bytes("x".repeat(LARGE)));
+    }
+
+    private static void publish(String user, int count, byte[] payload) throws Exception {
         try (Connection publisher = connect(user)) {
-            byte[] payload = bytes("x".repeat(LARGE));
             for (int i = 0; i < count; i++) {
                 publisher.publish("a", payload);
             }
@@ -219,7 +249,7 @@ class MeteringWireTest {
 
     @Test
     void doesNotCountWhatASlowConsumerLost() throws Exception {
-        try (Socket slow = silentSubscriber("slow")) {
+        try (Socket slow = silentSubscriber("slow", false)) {
             publishLarge("slow", 1_000);
             usage.await("slow", "connections", 0);
             long received = payloadBytes(slow.getInputStream().readAllBytes());
@@ -229,16 +259,37 @@ class MeteringWireTest {
         }
     }
 
-    @Test
-    void countsQueuedMessagesOnlyWhenTheSocketHasTakenThem() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"late", "latetls"})
+    void countsQueuedMessagesOnlyWhenTheSocketHasTakenThem(String account) throws Exception {
         int count = 400;
         int wireBytes = count * (("MSG a 1 " + LARGE + "\r\n\r\n").length() + LARGE);
-        try (Socket late = silentSubscriber("late")) {
-            publishLarge("late", count);
-            assertThat(usage.total("late", "out_msgs")).isLessThan(count);
+        try (Socket late = silentSubscriber(account, account.endsWith("tls"))) {
+            publishLarge(account, count);
+            assertThat(usage.total(account, "out_msgs")).isLessThan(count);
 
             assertThat(late.getInputStream().readNBytes(wireBytes)).hasSize(wireBytes);
-            usage.await("late", "out_bytes", (long) count * LARGE);
+            usage.await(account, "out_bytes", (long) count * LARGE);
+        }
+    }
+
+    @Test
+    void countsQueuedCompressedMessagesByTheirOwnSize() throws Exception {
+        int count = 400;
+        byte[] payload = new byte[LARGE];
+        new Random(1).nextBytes(payload);
+        Arrays.fill(payload, 0, LARGE / 4, (byte) 0);
+        try (TestingWebSocket late =
+                new TestingWebSocket(node.port("websocket"), "/", "Sec-WebSocket-Extensions: permessage-deflate")) {
+            assertThat(late.answer()).contains("permessage-deflate");
+            late.frame(TestingWebSocket.BINARY, subscribing("latews"));
+            assertThat(late.until("PONG")).contains("PONG");
+            publish("latews", count, payload);
+            assertThat(usage.total("latews", "out_msgs")).isLessThan(count);
+
+            late.frame(TestingWebSocket.BINARY, "PING\r\n");
+            assertThat(late.until("PONG")).contains("PONG");
+            usage.await("latews", "out_bytes", (long) count * LARGE);
         }
     }
 

@@ -84,7 +84,8 @@ public class OperatorBootstrap {
     /** Signs the metering account when it is new, or when its stored token gives billing other rights than this version. */
     private OperatorEntity withMeteringAccount(OperatorEntity operator) {
         AccountClaims wanted = MeteringAccount.claims(
-                ensure(MeteringAccount.IDENTITY, KeyType.ACCOUNT), ensure(MeteringAccount.BILLING_KEY, KeyType.ACCOUNT));
+                ensure(MeteringAccount.IDENTITY, KeyType.ACCOUNT),
+                ensure(MeteringAccount.BILLING_KEY, KeyType.ACCOUNT));
         AccountClaims stored =
                 operator.meteringAccountJwt == null ? null : decode(operator.meteringAccountJwt, "metering");
         if (stored == null || !hasSameRole(stored, wanted)) {

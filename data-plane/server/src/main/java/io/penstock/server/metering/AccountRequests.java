@@ -55,9 +55,8 @@ final class AccountRequests implements Requests {
     }
 
     /** An account that was removed and loaded again is another object. */
-    @SuppressWarnings("ReferenceEquality")
     private void connect(Account found) {
-        if (found != account) {
+        if (!found.equals(account)) {
             account = found;
             client = found.internalClient(ConnectionKind.ACCOUNT);
             var _ = client.subscribe(inbox + "*", this::answered);

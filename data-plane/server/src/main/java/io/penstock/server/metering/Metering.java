@@ -112,13 +112,17 @@ public final class Metering implements AutoCloseable {
         try {
             sample();
             prepare();
-            send(ACK_TIMEOUT);
+            if (!stopping) {
+                send(ACK_TIMEOUT);
+            }
         } catch (RuntimeException e) {
             LOG.error("a round of metering failed", e);
         }
         if (!stopping) {
             var _ = thread.schedule(
-                    this::round, untilNextRound(clock.millis(), settings.interval().toMillis()), TimeUnit.MILLISECONDS);
+                    this::round,
+                    untilNextRound(clock.millis(), settings.interval().toMillis()),
+                    TimeUnit.MILLISECONDS);
         }
     }
 

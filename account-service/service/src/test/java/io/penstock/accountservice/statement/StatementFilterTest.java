@@ -1,0 +1,37 @@
+package io.penstock.accountservice.statement;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.penstock.accountservice.api.MeteringCredentialResource;
+import io.penstock.accountservice.api.OperatorResource;
+import io.penstock.accountservice.config.ServiceConfig;
+import io.penstock.accountservice.problem.ProblemException;
+import io.quarkus.runtime.configuration.DurationConverter;
+import io.smallrye.config.SmallRyeConfigBuilder;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Base64;
+import org.junit.jupiter.api.Test;
+
+class StatementFilterTest {
+    @Test
+    void refusesBillingsRouteWithoutItsSecretAndServesTheOthers() {
+        ServiceConfig config = new SmallRyeConfigBuilder()
+                .withConverter(Duration.class, 100, new DurationConverter())
+                .withMapping(ServiceConfig.class)
+                .withDefaultValue(
+                        "penstock.statement.secret", Base64.getEncoder().encodeToString(new byte[32]))
+                .withDefaultValue("penstock.keystore.dir", "unused")
+                .withDefaultValue("penstock.keystore.kek-file", "unused")
+                .withDefaultValue("penstock.bootstrap.dir", "unused")
+                .build()
+                .getConfigMapping(ServiceConfig.class);
+        StatementFilter filter = new StatementFilter(config, new CurrentStatement(), Clock.systemUTC());
+
+        assertThatThrownBy(() -> filter.verifierOf(MeteringCredentialResource.class))
+                .isInstanceOf(ProblemException.class)
+                .hasMessage("penstock.statement.billing-secret is not set");
+        assertThat(filter.verifierOf(OperatorResource.class)).isNotNull();
+    }
+}
