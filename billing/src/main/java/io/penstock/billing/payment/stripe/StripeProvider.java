@@ -29,12 +29,15 @@ public final class StripeProvider implements CardProvider {
     /** Stripe counts these with another number of decimals than ISO 4217 does. */
     private static final Set<String> OTHER_MINOR_UNIT = Set.of("ISK", "UGX", "MGA");
 
+    static {
+        Stripe.enableTelemetry = false;
+    }
+
     private final StripeClient client;
     private final StripeCharges charges;
     private final StripeWebhooks webhooks;
 
     public StripeProvider(String apiBase, String secretKey, String webhookSecret) {
-        Stripe.enableTelemetry = false;
         client = StripeClient.builder()
                 .setApiKey(secretKey)
                 .setApiBase(apiBase)
