@@ -62,7 +62,8 @@ class BudgetMail {
                 orgId,
                 "allowance:" + period + ":" + size + ":" + percent,
                 "You have used " + percent + " % of this month's egress",
-                "Your organisation has used " + percent + " % of the " + size + " GB of egress that its plan includes for "
+                "Your organisation has used " + percent + " % of the " + size
+                        + " GB of egress that its plan includes for "
                         + period + ". " + consequence + "\n\nPlans: "
                         + notices.link("/orgs/" + orgId + "/billing/plan") + "\n");
     }

@@ -146,7 +146,8 @@ public class BudgetResource {
 
     @DELETE
     @Path("/orgs/{org}/budgets/{id}")
-    public void delete(@PathParam("org") String org, @PathParam("id") String id, @HeaderParam("If-Match") String ifMatch) {
+    public void delete(
+            @PathParam("org") String org, @PathParam("id") String id, @HeaderParam("If-Match") String ifMatch) {
         transactions.change(org, () -> {
             Budget budget = current(org, id, ifMatch);
             return evaluation.after(org, spending -> {

@@ -80,8 +80,9 @@ class Evaluation {
 
         boolean canSpend = !budgets.isEmpty() && subscription.plan().priced();
         watch.seenRevision = mark.revision();
-        watch.egressMark =
-                canSpend ? BigInteger.ZERO : bytesLeft.map(mark.egressBytes()::add).orElse(null);
+        watch.egressMark = canSpend
+                ? BigInteger.ZERO
+                : bytesLeft.map(mark.egressBytes()::add).orElse(null);
         watch.enforcing = watch.allowanceUsed
                 || bytesLeft.isPresent()
                 || budgets.stream().anyMatch(budget -> budget.action != Action.ALERT);
@@ -121,7 +122,9 @@ class Evaluation {
         if (!enforce) {
             arm(budget, spending);
         }
-        if (!budget.forecastFired && spent < budget.amount && spending.forecast().reliable()) {
+        if (!budget.forecastFired
+                && spent < budget.amount
+                && spending.forecast().reliable()) {
             long expected = spending.expected(budget.projectId);
             if (expected > budget.amount) {
                 budget.forecastFired = true;
@@ -176,7 +179,8 @@ class Evaluation {
         return budgets.stream()
                 .flatMap(budget -> Stream.of(budget.liftedUntil, budget.settleAt))
                 .filter(Objects::nonNull)
-                .map(time -> time.isAfter(spending.now()) ? time : spending.now().plus(PAUSE_IF_ENFORCING))
+                .map(time ->
+                        time.isAfter(spending.now()) ? time : spending.now().plus(PAUSE_IF_ENFORCING))
                 .filter(end::isAfter)
                 .min(Comparator.naturalOrder())
                 .orElse(end);

@@ -34,7 +34,8 @@ final class Spending {
         this.rating = rating;
         this.estimate = rating.apply(Usage.NONE);
         // The month may have ended since the rating read the clock.
-        this.now = now.isBefore(estimate.period().end()) ? now : estimate.period().end();
+        this.now =
+                now.isBefore(estimate.period().end()) ? now : estimate.period().end();
     }
 
     Instant now() {

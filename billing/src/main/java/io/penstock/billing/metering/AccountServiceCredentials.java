@@ -53,7 +53,8 @@ final class AccountServiceCredentials implements Credential.Source {
             throw new IOException("account-service does not answer at " + url, e);
         }
         if (response.statusCode() / 100 != 2) {
-            throw new IOException("account-service refused the metering credential with status " + response.statusCode());
+            throw new IOException(
+                    "account-service refused the metering credential with status " + response.statusCode());
         }
         return read(response.body());
     }

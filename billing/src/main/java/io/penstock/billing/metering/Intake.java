@@ -190,7 +190,8 @@ public class Intake {
                 row -> new HeldHour(row.getString("public_key"), Sql.instant(row, "hour"), UsageColumns.read(row)),
                 MAX_RELEASED_ROWS);
         if (!hours.isEmpty()) {
-            List<String> keys = hours.stream().map(HeldHour::publicKey).distinct().toList();
+            List<String> keys =
+                    hours.stream().map(HeldHour::publicKey).distinct().toList();
             Attribution attribution = new Attribution(sql, writer, owners.of(keys), clock.now());
             hours.forEach(held -> attribution.add(held.publicKey(), held.hour(), held.hour(), held.usage()));
             attribution.flush();

@@ -23,7 +23,8 @@ public class IntakeProgress {
      * configured broker there is nothing to wait for.
      */
     public boolean caughtUpTo(Instant time) {
-        return !configured || drainedAt().filter(drained -> !drained.isBefore(time)).isPresent();
+        return !configured
+                || drainedAt().filter(drained -> !drained.isBefore(time)).isPresent();
     }
 
     public boolean isConfigured() {

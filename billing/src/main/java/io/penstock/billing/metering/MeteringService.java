@@ -81,7 +81,8 @@ class MeteringService implements UsageConsumer.Sink, HealthCheck {
     /** Always up: invoices, payments and entitlements must be served while the broker is away. */
     @Override
     public HealthCheckResponse call() {
-        HealthCheckResponseBuilder answer = HealthCheckResponse.named("metering").up();
+        HealthCheckResponseBuilder answer =
+                HealthCheckResponse.named("metering").up();
         if (consumer == null) {
             return answer.withData("reading", false)
                     .withData("problem", "penstock.broker.urls is not set")

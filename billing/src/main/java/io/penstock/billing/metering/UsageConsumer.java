@@ -59,7 +59,8 @@ final class UsageConsumer implements AutoCloseable {
     private final Sink sink;
     private final Clock realClock;
     private final CountDownLatch closed = new CountDownLatch(1);
-    private final Thread thread = Thread.ofPlatform().name("usage-intake").daemon().unstarted(this::run);
+    private final Thread thread =
+            Thread.ofPlatform().name("usage-intake").daemon().unstarted(this::run);
 
     private volatile Status status = new Status(0, "not connected yet");
     private Credential credential;

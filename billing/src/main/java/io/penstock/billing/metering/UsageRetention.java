@@ -40,16 +40,10 @@ public class UsageRetention {
 
     void removeOld(Instant now, Instant realNow) {
         Instant firstKept = BillingPeriod.of(now.minus(HOURS)).start();
-        deleteAll(
-                carrying(
-                        "usage_hour",
-                        """
+        deleteAll(carrying("usage_hour", """
                         select h.ctid from usage_org o,
                           lateral (select ctid from usage_hour where org_id = o.org_id and hour < ? offset 0) h
-                        """,
-                        "org_id",
-                        -1),
-                firstKept);
+                        """, "org_id", -1), firstKept);
         deleteAll(
                 carrying("usage_held", "select ctid from usage_held where received_at < ?", "public_key", -1),
                 now.minus(HELD));
@@ -65,7 +59,8 @@ public class UsageRetention {
                         exists (select from usage_owner n
                                 where n.public_key = t.public_key and n.valid_from > t.valid_from and n.valid_from < ?)
                         """), firstKept);
-        transactions.worker(() -> sql.update("delete from usage_carry where egress_bytes = 0 and storage_byte_seconds = 0"));
+        transactions.worker(
+                () -> sql.update("delete from usage_carry where egress_bytes = 0 and storage_byte_seconds = 0"));
     }
 
     /** A statement that adds the rows {@code (owner, egress, storage)} of {@code source} to the carry. */

@@ -51,7 +51,8 @@ class UsageChecks {
     }
 
     private Check quarantine() {
-        List<String> findings = sql.list("""
+        List<String> findings =
+                sql.list("""
                 select format('%s %s, the last: %s', count(*), reason, (array_agg(detail order by id desc))[1])
                 from metering_quarantine where received_at > ? group by reason order by reason
                 """, row -> row.getString(1), Instant.now().minus(REPORTED_FOR));

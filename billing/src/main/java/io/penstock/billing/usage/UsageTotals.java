@@ -56,7 +56,8 @@ public class UsageTotals {
                         on conflict (org_id) do update
                         set cut_off = greatest(excluded.cut_off, o.cut_off + interval '1 millisecond')
                         returning cut_off
-                        """, row -> Sql.instant(row, "cut_off"), orgId, clock.now()).orElseThrow();
+                        """, row -> Sql.instant(row, "cut_off"), orgId, clock.now())
+                .orElseThrow();
     }
 
     /**

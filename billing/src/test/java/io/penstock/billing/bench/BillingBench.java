@@ -60,12 +60,15 @@ class BillingBench {
         System.out.printf("Billing's log is %s%n", LOG.toAbsolutePath());
         Result small = measure(most / 10);
         Result large = measure(most);
-        System.out.printf("%n%9s %12s %14s %18s %20s%n", "accounts", "monthly run", "peak resident", "intake", "peak with intake");
+        System.out.printf(
+                "%n%9s %12s %14s %18s %20s%n",
+                "accounts", "monthly run", "peak resident", "intake", "peak with intake");
         print(most / 10, small);
         print(most, large);
         System.out.printf(
                 "%n10 times the accounts took %s times as long.%n",
-                BigDecimal.valueOf(large.runMillis()).divide(BigDecimal.valueOf(small.runMillis()), 1, RoundingMode.HALF_UP));
+                BigDecimal.valueOf(large.runMillis())
+                        .divide(BigDecimal.valueOf(small.runMillis()), 1, RoundingMode.HALF_UP));
         System.out.printf("Targets for 10,000 accounts: 300 s, 512 MiB, at most 10 times as long, 2,778 samples/s.%n");
     }
 
@@ -81,7 +84,8 @@ class BillingBench {
 
     private Result measure(int accounts) throws Exception {
         Path home = Files.createDirectory(folder.resolve("accounts-" + accounts));
-        Workload workload = new Workload(accounts, BillingPeriod.of(Instant.now()).next());
+        Workload workload =
+                new Workload(accounts, BillingPeriod.of(Instant.now()).next());
         try (EmbeddedPostgres postgres = startPostgres();
                 Connection database = postgres.getPostgresDatabase().getConnection();
                 TestingSurroundings surroundings = new TestingSurroundings();
@@ -133,16 +137,26 @@ class BillingBench {
             EmbeddedPostgres postgres, TestingSurroundings surroundings, TestingNatsServer node) {
         String secret = ConfigProvider.getConfig().getValue("penstock.statement.secret", String.class);
         return Map.of(
-                "quarkus.datasource.jdbc.url", "jdbc:postgresql://127.0.0.1:" + postgres.getPort() + "/postgres",
-                "quarkus.datasource.password", PASSWORD,
-                "quarkus.flyway.password", PASSWORD,
-                "quarkus.mailer.port", Integer.toString(surroundings.smtpPort()),
-                "penstock.statement.secret", secret,
-                "penstock.account-service.url", surroundings.accountServiceUrl(),
-                "penstock.account-service.secret", secret,
-                "penstock.broker.urls", node.url(),
-                "penstock.catalog.file", Path.of("plans.yaml").toAbsolutePath().toString(),
-                "penstock.clock.movable", "true");
+                "quarkus.datasource.jdbc.url",
+                "jdbc:postgresql://127.0.0.1:" + postgres.getPort() + "/postgres",
+                "quarkus.datasource.password",
+                PASSWORD,
+                "quarkus.flyway.password",
+                PASSWORD,
+                "quarkus.mailer.port",
+                Integer.toString(surroundings.smtpPort()),
+                "penstock.statement.secret",
+                secret,
+                "penstock.account-service.url",
+                surroundings.accountServiceUrl(),
+                "penstock.account-service.secret",
+                secret,
+                "penstock.broker.urls",
+                node.url(),
+                "penstock.catalog.file",
+                Path.of("plans.yaml").toAbsolutePath().toString(),
+                "penstock.clock.movable",
+                "true");
     }
 
     private static void createStream(io.nats.client.Connection client) {
@@ -170,8 +184,7 @@ class BillingBench {
     }
 
     /** Returns the milliseconds from the end of the collection window to the last invoice. */
-    private static long closeMonth(BillingProcess billing, Connection database, Workload workload)
-            throws SQLException {
+    private static long closeMonth(BillingProcess billing, Connection database, Workload workload) throws SQLException {
         System.out.printf("%d accounts: closing the month%n", workload.accounts());
         long start = System.nanoTime();
         moveClock(billing, MonthClose.dueAt(workload.month()));
@@ -185,7 +198,9 @@ class BillingBench {
         assertThat(number(database, "select sum(total) from billing.invoice"))
                 .as("their sum in cents, by the prices of the shipped plans.yaml")
                 .isEqualTo(workload.expectedCents());
-        System.out.printf("%d accounts: as many invoices, for the expected %d cents%n", workload.accounts(), workload.expectedCents());
+        System.out.printf(
+                "%d accounts: as many invoices, for the expected %d cents%n",
+                workload.accounts(), workload.expectedCents());
         return millis;
     }
 

@@ -17,7 +17,8 @@ record Workload(int accounts, BillingPeriod month) {
             String key, int fee, int egressGb, int perGb, int storageGb, int perGbMonth, int connections, int per100) {}
 
     private static final List<Plan> PLANS = List.of(
-            new Plan("developer", 2900, 100, 9, 20, 20, 500, 500), new Plan("pro", 19_900, 1000, 8, 200, 15, 2500, 400));
+            new Plan("developer", 2900, 100, 9, 20, 20, 500, 500),
+            new Plan("pro", 19_900, 1000, 8, 200, 15, 2500, 400));
 
     /** Ids have the length of real ones. */
     static String org(int i) {

@@ -38,7 +38,8 @@ class BudgetResourceTest extends BudgetTestBase {
 
         assertThat(budget.path("name").asText()).isEqualTo("Łódź team");
         assertThat(budget.path("thresholds").toString()).isEqualTo("[20,100]");
-        assertThat(transactions.tenant(org.id(), () -> sql.list("select recipient from notice", row -> row.getString(1))))
+        assertThat(transactions.tenant(
+                        org.id(), () -> sql.list("select recipient from notice", row -> row.getString(1))))
                 .containsExactlyInAnyOrder("finance@example.com", org.ownerEmail());
     }
 
@@ -46,19 +47,29 @@ class BudgetResourceTest extends BudgetTestBase {
     void namesTheFieldThatIsWrong() {
         String tooMany = String.join(",", Collections.nCopies(BudgetForm.MAX_RECIPIENTS + 1, "\"a@example.com\""));
         Map.of(
-                        "\"amount\":0", "amount",
-                        "\"amount\":null", "amount",
-                        "\"amount\":9223372036854775807", "amount",
-                        "\"amount\":1,\"thresholds\":[0]", "thresholds",
-                        "\"amount\":1,\"thresholds\":[null]", "thresholds",
-                        "\"amount\":1,\"action\":\"throttle\"", "action: throttle is not supported",
-                        "\"amount\":1,\"recipients\":[\"nobody\"]", "recipients",
-                        "\"amount\":1,\"recipients\":[" + tooMany + "]", "recipients",
-                        "\"amount\":1,\"project_id\":\"" + newOrg().projectId() + "\"", "project_id")
-                .forEach((fields, detail) -> assertThat(api().post(org.path("/budgets"), "{\"name\":\"x\"," + fields + "}")
-                                .expect(422)
-                                .path("detail")
-                                .asText())
+                        "\"amount\":0",
+                        "amount",
+                        "\"amount\":null",
+                        "amount",
+                        "\"amount\":9223372036854775807",
+                        "amount",
+                        "\"amount\":1,\"thresholds\":[0]",
+                        "thresholds",
+                        "\"amount\":1,\"thresholds\":[null]",
+                        "thresholds",
+                        "\"amount\":1,\"action\":\"throttle\"",
+                        "action: throttle is not supported",
+                        "\"amount\":1,\"recipients\":[\"nobody\"]",
+                        "recipients",
+                        "\"amount\":1,\"recipients\":[" + tooMany + "]",
+                        "recipients",
+                        "\"amount\":1,\"project_id\":\"" + newOrg().projectId() + "\"",
+                        "project_id")
+                .forEach((fields, detail) -> assertThat(
+                                api().post(org.path("/budgets"), "{\"name\":\"x\"," + fields + "}")
+                                        .expect(422)
+                                        .path("detail")
+                                        .asText())
                         .startsWith(detail));
         api().post(org.path("/budgets"), "{\"name\":\"x\",\"amount\":12.50}").expect(400);
         assertThat(amounts()).hasSize(1);

@@ -82,8 +82,8 @@ class BudgetTest extends BudgetTestBase {
     @Test
     void projectBudgetCountsItsShareAndRestrictsOnlyItself() {
         String form = "{\"name\":\"Team\",\"amount\":900,\"action\":\"block_growth\",\"project_id\":\"%s\"}";
-        JsonNode budget =
-                api().post(org.path("/budgets"), form.formatted(org.projectId())).expect(201);
+        JsonNode budget = api().post(org.path("/budgets"), form.formatted(org.projectId()))
+                .expect(201);
         use("proj_other", clock.now(), 300 * GB);
         send(100 * GB);
         assertThat(api().get(path(budget)).expect(200).path("spent").asLong()).isEqualTo(675);

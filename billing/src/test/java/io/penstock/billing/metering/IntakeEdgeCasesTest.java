@@ -123,10 +123,10 @@ class IntakeEdgeCasesTest extends IntakeTestBase {
         clock.moveTo(month.start().plus(10, HOURS).plusSeconds(1800));
         String target = Ids.next("proj");
         putAccounts(List.of(new Customers.Account(org.accountId(), "default", target, org.publicKey(), false)));
-        Instant moved = transactions.tenant(org.id(), () -> sql.first(
-                        "select max(valid_from) moved from usage_owner",
-                        row -> Sql.instant(row, "moved"))
-                .orElseThrow());
+        Instant moved = transactions.tenant(
+                org.id(),
+                () -> sql.first("select max(valid_from) moved from usage_owner", row -> Sql.instant(row, "moved"))
+                        .orElseThrow());
         Instant realMoved = real(moved);
         ingest(new TestingNode(Instant.now().minusSeconds(600))
                 .report(org.publicKey(), realMoved.minusSeconds(100), realMoved.plusSeconds(300), 400));

@@ -80,7 +80,9 @@ class IntakeTest extends IntakeTestBase {
     @Test
     void storageCounterMayExceed64Bits() {
         String huge = "123456789012345678901234";
-        ingest(new String(report(0, 5, 7), UTF_8).replace(":7000,", ":" + huge + ",").getBytes(UTF_8));
+        ingest(new String(report(0, 5, 7), UTF_8)
+                .replace(":7000,", ":" + huge + ",")
+                .getBytes(UTF_8));
 
         assertThat(hour(10).storageByteSeconds()).isEqualTo(new BigInteger(huge));
     }

@@ -37,7 +37,8 @@ public final class TestingNode {
                 .collect(Collectors.joining(","));
         return """
                 {"v":1,"node":"node-a","boot":"%s","started":%d,"seq":%d,"time":%d,"accounts":[%s]}
-                """.formatted(boot, started.toEpochMilli(), ++seq, time.toEpochMilli(), accounts).getBytes(UTF_8);
+                """.formatted(boot, started.toEpochMilli(), ++seq, time.toEpochMilli(), accounts)
+                .getBytes(UTF_8);
     }
 
     public String boot() {

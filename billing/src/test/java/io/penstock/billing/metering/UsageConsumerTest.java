@@ -69,7 +69,9 @@ class UsageConsumerTest {
         try (UsageConsumer consumer = new UsageConsumer(
                 List.of("nats://127.0.0.1:" + port), () -> credential(seed), sink, Clock.systemUTC())) {
             consumer.start();
-            await().atMost(LIMIT).until(() -> "account-service is down".equals(consumer.status().problem()));
+            await().atMost(LIMIT)
+                    .until(() ->
+                            "account-service is down".equals(consumer.status().problem()));
             accountServiceUp.set(true);
 
             try (TestingNatsServer node = startNode(port);

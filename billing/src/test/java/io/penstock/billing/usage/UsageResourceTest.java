@@ -29,10 +29,14 @@ class UsageResourceTest extends BillingTest {
         org = newOrg();
         start = startMonth().start();
         add(Map.of(
-                own(0), usage(100, 3),
-                own(1), usage(20, 5),
-                own(24), usage(3, 1).withEstimated(true),
-                new Bucket(org.id(), "acct_z", "proj_z", start), usage(4000, 4)));
+                own(0),
+                usage(100, 3),
+                own(1),
+                usage(20, 5),
+                own(24),
+                usage(3, 1).withEstimated(true),
+                new Bucket(org.id(), "acct_z", "proj_z", start),
+                usage(4000, 4)));
     }
 
     @Test

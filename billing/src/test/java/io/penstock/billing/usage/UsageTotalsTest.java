@@ -38,7 +38,9 @@ class UsageTotalsTest extends BillingTest {
         for (int i = 0; i < 20; i++) {
             Instant a = start.plusMillis(random.nextInt(3 * 3_600_000));
             Instant b = a.plusMillis(random.nextLong(end.toEpochMilli() - a.toEpochMilli()) >> (i % 8));
-            assertThat(egress(org, start, a, EVERYTHING) + egress(org, a, b, EVERYTHING) + egress(org, b, end, EVERYTHING))
+            assertThat(egress(org, start, a, EVERYTHING)
+                            + egress(org, a, b, EVERYTHING)
+                            + egress(org, b, end, EVERYTHING))
                     .isEqualTo(3_000_030);
             assertThat(listedEgress(org, a, b)).isEqualTo(egress(org, a, b, EVERYTHING));
         }
