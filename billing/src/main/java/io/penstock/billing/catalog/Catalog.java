@@ -39,8 +39,11 @@ public class Catalog implements Currencies {
         this.changes = changes;
     }
 
-    /** Quarkus prints the message of a ConfigurationException without a stack trace. */
-    void start(@Observes @Priority(2) StartupEvent start) {
+    /**
+     * Runs before the scheduler, which starts at priority 0. Quarkus prints the message of a ConfigurationException
+     * without a stack trace.
+     */
+    void start(@Observes @Priority(-1) StartupEvent start) {
         try {
             loaded = check(
                     file.map(Path::toString).orElse(CatalogFile.SHIPPED),

@@ -32,8 +32,8 @@ public class BillingClock {
         this.movable = movable;
     }
 
-    /** Runs before other start-up work, which may read the time. */
-    void load(@Observes @Priority(1) StartupEvent start) {
+    /** Runs before the scheduler (priority 0) and other start-up work, which may read the time. */
+    void load(@Observes @Priority(-2) StartupEvent start) {
         transactions
                 .worker(() -> sql.list(
                         "select real_time, offset_millis from clock_move",

@@ -14,8 +14,6 @@ public record Charge(LineKind kind, String description, Interval interval, Measu
     /** For display, rounded. {@code included} is null for fees, {@code unitPrice} for tiers and packages. */
     public record Measure(BigDecimal quantity, String unit, BigDecimal included, BigDecimal unitPrice) {}
 
-    /**
-     * What the line adds to its item's {@link Billed}, and the time whose usage it counts.
-     */
+    /** What the line adds to its item's {@link Billed}, and the time whose usage it counts. */
     public record Basis(Item item, long seconds, long rated, List<Interval> windows) {}
 }

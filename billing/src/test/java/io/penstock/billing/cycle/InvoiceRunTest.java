@@ -115,7 +115,7 @@ class InvoiceRunTest extends InvoicingTest {
 
     @Test
     void case22RunKilledAt100RandomPointsGivesTheSameInvoices() throws SQLException {
-        long seed = Long.getLong("penstock.seed", 22);
+        long seed = 22;
         List<Org> undisturbed = IntStream.range(0, KINDS).mapToObj(this::organisation).toList();
         List<Org> disturbed = IntStream.range(0, 10 * KINDS).mapToObj(i -> organisation(i % KINDS)).toList();
         close(month.next().next().next(), undisturbed.toArray(Org[]::new));

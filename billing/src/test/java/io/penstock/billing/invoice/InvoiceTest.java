@@ -11,6 +11,7 @@ import io.penstock.billing.customer.Customers;
 import io.penstock.billing.invoice.InvoiceView.Kind;
 import io.penstock.billing.invoice.InvoiceView.Status;
 import io.penstock.billing.ledger.LedgerAccount;
+import io.penstock.billing.money.BillingPeriod;
 import io.penstock.billing.testing.Database;
 import io.penstock.billing.testing.InvoicingTest;
 import io.penstock.billing.usage.Usage;
@@ -242,7 +243,7 @@ class InvoiceTest extends InvoicingTest {
 
         for (int third = 0; third < 3; third++) {
             arrivals.subList(12 * third, 12 * third + 12).forEach(Runnable::run);
-            close(third == 0 ? month : third == 1 ? month.next() : month.next().next(), orgs);
+            close(BillingPeriod.of(clock.now()), orgs);
         }
 
         long onTime = balance(orgs[0], LedgerAccount.REVENUE);

@@ -41,7 +41,7 @@ class RatingPropertiesTest {
     private static void forAll(Consumer<Sample> property) {
         for (int seed = 0; seed < 1_000; seed++) {
             Random random = new Random(seed * 0x9E3779B97F4A7C15L);
-            Pricing pricing = Pricing.values()[random.nextInt(4)];
+            Pricing pricing = List.of(Pricing.values()).get(random.nextInt(4));
             String[] tiers = pricing == Pricing.GRADUATED || pricing == Pricing.VOLUME
                     ? new String[] {price(random), "100", price(random), "1500", price(random)}
                     : new String[] {price(random)};
