@@ -13,12 +13,13 @@ import org.junit.jupiter.api.Test;
 
 /** Money and quantities are exact, so the module's main sources use no binary floating point. */
 class NoFloatingPointTest {
-    private static final Pattern JAVA_TEXT =
-            Pattern.compile("(?s)\"\"\".*?\"\"\"|\"(?:[^\"\\\\]++|\\\\.)*+\"|'(?:[^'\\\\]|\\\\.)++'|//[^\\n]*|/\\*.*?\\*/");
-    private static final Pattern JAVA_FLOATING =
-            Pattern.compile("\\w*(?:[dD]ouble|[fF]loat)\\w*|\\b\\d[\\d_]*(?:\\.\\d+|[eE]-?\\d+|[dDfF]\\b)|Math\\.(?:pow|sqrt|log|exp|random|ceil|floor)\\(");
-    private static final Pattern SQL_FLOATING =
-            Pattern.compile("(?i)\\bdouble precision\\b|::\\s*(?:float\\d?|real)\\b|^ +(?-i:[a-z_]+) +(?:float\\d?|real)\\b", Pattern.MULTILINE);
+    private static final Pattern JAVA_TEXT = Pattern.compile(
+            "(?s)\"\"\".*?\"\"\"|\"(?:[^\"\\\\]++|\\\\.)*+\"|'(?:[^'\\\\]|\\\\.)++'|//[^\\n]*|/\\*.*?\\*/");
+    private static final Pattern JAVA_FLOATING = Pattern.compile(
+            "\\w*(?:[dD]ouble|[fF]loat)\\w*|\\b\\d[\\d_]*(?:\\.\\d+|[eE]-?\\d+|[dDfF]\\b)|Math\\.(?:pow|sqrt|log|exp|random|ceil|floor)\\(");
+    private static final Pattern SQL_FLOATING = Pattern.compile(
+            "(?i)\\bdouble precision\\b|::\\s*(?:float\\d?|real)\\b|^ +(?-i:[a-z_]+) +(?:float\\d?|real)\\b",
+            Pattern.MULTILINE);
 
     private static List<String> findings(String name, String source) {
         List<String> found = new ArrayList<>();
@@ -34,7 +35,8 @@ class NoFloatingPointTest {
     void mainSourcesHaveNone() throws IOException {
         List<Path> sources;
         try (Stream<Path> all = Files.walk(Path.of("src/main"))) {
-            sources = all.filter(path -> path.toString().matches(".*\\.(java|sql)")).toList();
+            sources = all.filter(path -> path.toString().matches(".*\\.(java|sql)"))
+                    .toList();
         }
         List<String> found = new ArrayList<>();
         for (Path source : sources) {
@@ -49,6 +51,7 @@ class NoFloatingPointTest {
     void checkFindsTypesLiteralsAndConversions() {
         assertThat(findings("A.java", "double a = x.floatValue() * 0.5 + 2f; // a double\nString s = \"1.5 float\";"))
                 .containsExactly("A.java: double", "A.java: floatValue", "A.java: 0.5", "A.java: 2f");
-        assertThat(findings("V.sql", "create table t (\n  price real,\n  rate double precision)")).hasSize(2);
+        assertThat(findings("V.sql", "create table t (\n  price real,\n  rate double precision)"))
+                .hasSize(2);
     }
 }

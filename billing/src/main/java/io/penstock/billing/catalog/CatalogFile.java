@@ -142,7 +142,8 @@ public final class CatalogFile {
         Map<String, CurrencyTerms> byCode = new LinkedHashMap<>();
         currencies.entries().forEach((code, terms) -> {
             if (Currency.getAvailableCurrencies().stream()
-                    .noneMatch(known -> known.getCurrencyCode().equals(code) && known.getDefaultFractionDigits() >= 0)) {
+                    .noneMatch(
+                            known -> known.getCurrencyCode().equals(code) && known.getDefaultFractionDigits() >= 0)) {
                 throw terms.mistake("`" + code + "` is not an ISO 4217 currency code in capitals, such as USD");
             }
             terms.allowing("minimum_charge", "credit_approval_above");

@@ -18,7 +18,8 @@ class CatalogHealth implements HealthCheck {
 
     @Override
     public HealthCheckResponse call() {
-        HealthCheckResponseBuilder response = HealthCheckResponse.named("catalog").up();
+        HealthCheckResponseBuilder response =
+                HealthCheckResponse.named("catalog").up();
         catalog.refusal().ifPresent(refusal -> response.withData("refused_edit", refusal));
         return response.build();
     }

@@ -18,8 +18,10 @@ public final class CheckCatalog {
             return 2;
         }
         try {
-            PriceBook book = CatalogFile.parse(args[0], CatalogFile.read(Path.of(args[0]))).book();
-            out.println(args[0] + " is valid. Plans: " + String.join(", ", book.plans().keySet()) + ". Currencies: "
+            PriceBook book = CatalogFile.parse(args[0], CatalogFile.read(Path.of(args[0])))
+                    .book();
+            out.println(args[0] + " is valid. Plans: "
+                    + String.join(", ", book.plans().keySet()) + ". Currencies: "
                     + String.join(", ", book.currencies().keySet()) + ".");
             return 0;
         } catch (CatalogException e) {

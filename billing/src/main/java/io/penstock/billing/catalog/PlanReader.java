@@ -84,11 +84,17 @@ final class PlanReader {
                 plan.required("description").text(),
                 plan.optional("public").map(Scalars::flag).orElse(true),
                 limits(entry.required("limits")),
-                entry.optional("price").map(price -> byCurrency(price, Scalars::amount)).orElse(Map.of()),
+                entry.optional("price")
+                        .map(price -> byCurrency(price, Scalars::amount))
+                        .orElse(Map.of()),
                 entry.optional("meters").map(this::meters).orElse(Map.of()),
-                entry.optional("trial_days").map(days -> Scalars.between(days, 0, MAX_DAYS)).orElse(0),
+                entry.optional("trial_days")
+                        .map(days -> Scalars.between(days, 0, MAX_DAYS))
+                        .orElse(0),
                 dunning(entry.required("dunning")),
-                entry.optional("move_to").map(to -> Scalars.between(to, 1, MAX_VERSION)).orElse(null));
+                entry.optional("move_to")
+                        .map(to -> Scalars.between(to, 1, MAX_VERSION))
+                        .orElse(null));
     }
 
     private static Map<String, Long> limits(YamlValue value) {

@@ -44,6 +44,10 @@ public class PlanResource {
             throw Problem.invalid("currency", "one of " + String.join(", ", offered));
         }
         return new Page<>(
-                book.offers().stream().filter(shown).map(plan -> PlanView.of(book, plan, currency)).toList(), null);
+                book.offers().stream()
+                        .filter(shown)
+                        .map(plan -> PlanView.of(book, plan, currency))
+                        .toList(),
+                null);
     }
 }

@@ -69,7 +69,10 @@ public record PlanVersion(
                 MeterTerms.Tier tier = meterTerms.tiers().get(i);
                 String tierPath = tiered ? path + ".tiers." + (i + 1) : path;
                 put(terms, tierPath + ".up_to", tier.upTo());
-                put(terms, tierPath + ".unit_price." + currency, tier.unitPrices().get(currency));
+                put(
+                        terms,
+                        tierPath + ".unit_price." + currency,
+                        tier.unitPrices().get(currency));
             }
         });
         return terms;

@@ -54,7 +54,8 @@ public record PlanView(
                 terms.pricing(),
                 decimal(terms.packageSize()),
                 terms.tiers().stream()
-                        .map(tier -> new TierView(decimal(tier.upTo()), decimal(tier.unitPrices().get(currency))))
+                        .map(tier -> new TierView(
+                                decimal(tier.upTo()), decimal(tier.unitPrices().get(currency))))
                         .toList());
     }
 

@@ -56,7 +56,8 @@ final class Scalars {
     }
 
     private static CatalogException ambiguous(YamlValue value, String digits) {
-        String fraction = new BigDecimal(digits.replace(',', '.')).stripTrailingZeros().toPlainString();
+        String fraction =
+                new BigDecimal(digits.replace(',', '.')).stripTrailingZeros().toPlainString();
         return value.mistake(value.name() + ": `" + digits + "` could mean " + digits.replaceAll("[.,]", "") + " or "
                 + fraction + "; write one of the two");
     }
@@ -64,7 +65,8 @@ final class Scalars {
     /** Also refuses 1.000, which is a thousand in much of Europe. */
     private static Measure unambiguous(YamlValue value) {
         Measure measure = measure(value);
-        if (LIKE_THOUSANDS.matcher(measure.digits()).matches() && measure.digits().endsWith("0")) {
+        if (LIKE_THOUSANDS.matcher(measure.digits()).matches()
+                && measure.digits().endsWith("0")) {
             throw ambiguous(value, measure.digits());
         }
         return measure;
@@ -122,7 +124,8 @@ final class Scalars {
             return BigDecimal.valueOf(count(value));
         }
         Measure measure = unambiguous(value);
-        String unit = meter == PricedMeter.STORAGE ? measure.unit().replaceFirst("(?i)[ -]months?$", "") : measure.unit();
+        String unit =
+                meter == PricedMeter.STORAGE ? measure.unit().replaceFirst("(?i)[ -]months?$", "") : measure.unit();
         return bytes(value, measure.number(), unit).movePointLeft(9);
     }
 

@@ -51,7 +51,8 @@ public class SoldVersions {
     }
 
     private static SoldVersion read(ResultSet row) throws SQLException {
-        Map<String, String> terms = Arrays.stream((String[]) row.getArray("terms").getArray())
+        Map<String, String> terms = Arrays.stream(
+                        (String[]) row.getArray("terms").getArray())
                 .map(term -> term.split("=", 2))
                 .collect(Collectors.toMap(term -> term[0], term -> term[1]));
         return new SoldVersion(row.getString("plan_key"), row.getInt("version"), row.getString("currency"), terms);

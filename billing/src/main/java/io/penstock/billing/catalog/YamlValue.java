@@ -59,7 +59,8 @@ record YamlValue(String file, String name, int line, Node node) {
         Mark mark = e.getProblemMark() != null ? e.getProblemMark() : e.getContextMark();
         String context = e.getContext() == null || e.getContextMark() == null
                 ? ""
-                : " (" + e.getContext() + " that starts in line " + (e.getContextMark().getLine() + 1) + ")";
+                : " (" + e.getContext() + " that starts in line "
+                        + (e.getContextMark().getLine() + 1) + ")";
         return new CatalogException(
                 file, mark == null ? 1 : mark.getLine() + 1, "this is not valid YAML: " + e.getProblem() + context);
     }
@@ -109,7 +110,8 @@ record YamlValue(String file, String name, int line, Node node) {
         }
         List<YamlValue> items = new ArrayList<>();
         for (Node item : sequence.getValue()) {
-            items.add(new YamlValue(file, "an entry of " + name, item.getStartMark().getLine() + 1, item));
+            items.add(new YamlValue(
+                    file, "an entry of " + name, item.getStartMark().getLine() + 1, item));
         }
         return items;
     }
@@ -144,7 +146,8 @@ record YamlValue(String file, String name, int line, Node node) {
     YamlValue allowing(List<String> keys) {
         entries().forEach((key, value) -> {
             if (!keys.contains(key)) {
-                throw value.mistake("unknown key `" + key + "` in " + name + "; known keys: " + String.join(", ", keys));
+                throw value.mistake(
+                        "unknown key `" + key + "` in " + name + "; known keys: " + String.join(", ", keys));
             }
         });
         return this;

@@ -185,7 +185,8 @@ public class Credits {
     /** Newest first. {@code cursor} is null for the first page. */
     public Page<CreditView> list(String orgId, boolean withPending, String cursor, int limit) {
         Instant now = clock.now();
-        List<CreditView> rows = entities.createQuery("""
+        List<CreditView> rows = entities
+                .createQuery("""
                         from Credit c where c.orgId = ?1 and c.state in ?2
                         and c.position < coalesce((select p.position from Credit p where p.id = ?3), ?4)
                         order by c.position desc

@@ -23,7 +23,7 @@ import org.jboss.logging.Logger;
 @ApplicationScoped
 public class InvoiceRun {
     /** How long a due month waits for intake. Usage that arrives later becomes an adjustment. */
-    static final Duration MAX_WAIT_FOR_INTAKE = Duration.ofHours(24);
+    static final Duration MAX_WAIT_FOR_INTAKE = Duration.ofDays(1);
 
     /** After a long stop the month is overdue at once, and intake needs time to read what has piled up. */
     private static final Duration MIN_WAIT_FOR_INTAKE = Duration.ofHours(1);
@@ -50,7 +50,12 @@ public class InvoiceRun {
         this(transactions, sql, clock, intake::caughtUpTo, monthClose);
     }
 
-    InvoiceRun(Transactions transactions, Sql sql, BillingClock clock, Predicate<Instant> intakeCaughtUpTo, MonthClose monthClose) {
+    InvoiceRun(
+            Transactions transactions,
+            Sql sql,
+            BillingClock clock,
+            Predicate<Instant> intakeCaughtUpTo,
+            MonthClose monthClose) {
         this.transactions = transactions;
         this.sql = sql;
         this.clock = clock;
@@ -104,7 +109,8 @@ public class InvoiceRun {
     /** Empty if no organisation has a due month open, or while the run waits for intake. */
     private Optional<BillingPeriod> lastDueMonth() {
         Instant now = clock.now();
-        BillingPeriod last = BillingPeriod.of(now.minus(MonthClose.COLLECTION_WINDOW)).previous();
+        BillingPeriod last =
+                BillingPeriod.of(now.minus(MonthClose.COLLECTION_WINDOW)).previous();
         return transactions.worker(() -> {
             Optional<Instant> oldest =
                     sql.first("select min(open_month) as month from subscription", row -> Sql.instant(row, "month"));

@@ -131,6 +131,10 @@ class Corrections {
 
     private Issuer.Occasion correcting(Invoice invoice) {
         return new Issuer.Occasion(
-                new Interval(invoice.periodStart, invoice.periodEnd), clock.now(), false, invoice.usageCutOff, invoice.id);
+                new Interval(invoice.periodStart, invoice.periodEnd),
+                clock.now(),
+                false,
+                invoice.usageCutOff,
+                invoice.id);
     }
 }

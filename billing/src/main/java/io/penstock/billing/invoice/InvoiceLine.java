@@ -80,7 +80,8 @@ class InvoiceLine {
             line.billedSeconds = basis.seconds();
             line.ratedAmount = basis.rated();
             line.windows = basis.windows().stream()
-                    .flatMapToLong(window -> LongStream.of(window.from().getEpochSecond(), window.to().getEpochSecond()))
+                    .flatMapToLong(window -> LongStream.of(
+                            window.from().getEpochSecond(), window.to().getEpochSecond()))
                     .toArray();
         }
         return line;

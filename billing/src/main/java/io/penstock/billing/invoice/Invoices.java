@@ -110,7 +110,8 @@ public class Invoices {
         transactions.lock(orgId);
         Invoice invoice = store.get(orgId, invoiceId);
         if (invoice.status == Status.PAID) {
-            throw Problem.conflict(invoice.number + " is not open and cannot be voided. Refund a paid invoice instead.");
+            throw Problem.conflict(
+                    invoice.number + " is not open and cannot be voided. Refund a paid invoice instead.");
         }
         if (invoice.status == Status.OPEN) {
             corrections.cancel(customers.get(orgId), invoice, note);
@@ -128,7 +129,8 @@ public class Invoices {
             throw Problem.invalid(
                     "amount",
                     invoice.status == Status.PAID
-                            ? "at most " + Money.format(refundable, invoice.currency) + ", which was paid and not yet refunded"
+                            ? "at most " + Money.format(refundable, invoice.currency)
+                                    + ", which was paid and not yet refunded"
                             : "only a paid invoice can be refunded");
         }
         corrections.refund(customers.get(orgId), invoice, amount, note);

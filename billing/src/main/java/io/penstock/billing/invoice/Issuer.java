@@ -65,7 +65,9 @@ public class Issuer {
 
     /** What the organisation's invoices hold for the months from {@code first} on. */
     public Map<Item, Billed> billed(String orgId, BillingPeriod first) {
-        return sql.list("""
+        return sql
+                .list(
+                        """
                         select phase, billed_month, meter, sum(billed_seconds), sum(rated_amount), sum(amount)
                         from invoice_line where org_id = ? and billed_month >= ? group by 1, 2, 3
                         """,
@@ -146,11 +148,16 @@ public class Issuer {
                 invoice.id,
                 invoice.number,
                 Map.of(
-                        LedgerAccount.RECEIVABLE, invoice.total,
-                        LedgerAccount.CUSTOMER_CREDIT, invoice.creditsApplied,
-                        LedgerAccount.CARRIED, -draft.carriedOver(),
-                        LedgerAccount.REVENUE, draft.carriedOver() - invoice.subtotal,
-                        LedgerAccount.TAX, -invoice.tax));
+                        LedgerAccount.RECEIVABLE,
+                        invoice.total,
+                        LedgerAccount.CUSTOMER_CREDIT,
+                        invoice.creditsApplied,
+                        LedgerAccount.CARRIED,
+                        -draft.carriedOver(),
+                        LedgerAccount.REVENUE,
+                        draft.carriedOver() - invoice.subtotal,
+                        LedgerAccount.TAX,
+                        -invoice.tax));
         return invoice;
     }
 

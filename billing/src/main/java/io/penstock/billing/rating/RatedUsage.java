@@ -45,7 +45,8 @@ public record RatedUsage(
             List<Interval> windows = timeline.accruing(span, meter == PricedMeter.STORAGE);
             if (meter == PricedMeter.CONNECTIONS && windows.size() > 1) {
                 // Percentiles of parts cannot be combined.
-                windows = List.of(new Interval(windows.getFirst().from(), windows.getLast().to()));
+                windows = List.of(new Interval(
+                        windows.getFirst().from(), windows.getLast().to()));
             }
             BigInteger raw = windows.stream()
                     .map(window -> read.computeIfAbsent(window, source).of(meter.key()))

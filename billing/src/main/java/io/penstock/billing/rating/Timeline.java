@@ -28,10 +28,15 @@ public record Timeline(List<Phase> phases, List<Change> accruals) {
     /** The parts of {@code span} in which storage, or everything else, is charged. */
     List<Interval> accruing(Interval span, boolean storage) {
         List<Interval> parts = new ArrayList<>();
-        add(parts, span.within(span.from(), accruals.isEmpty() ? null : accruals.getFirst().at()));
+        add(
+                parts,
+                span.within(
+                        span.from(),
+                        accruals.isEmpty() ? null : accruals.getFirst().at()));
         for (int i = 0; i < accruals.size(); i++) {
             Change change = accruals.get(i);
-            Interval part = span.within(change.at(), i + 1 < accruals.size() ? accruals.get(i + 1).at() : null);
+            Interval part = span.within(
+                    change.at(), i + 1 < accruals.size() ? accruals.get(i + 1).at() : null);
             if (change.accrual() == Accrual.FULL) {
                 add(parts, part);
             } else if (change.accrual() == Accrual.STORAGE_ONLY && storage) {

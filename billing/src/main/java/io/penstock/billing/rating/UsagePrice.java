@@ -17,7 +17,8 @@ final class UsagePrice {
      *
      * @param share the part of each tier's bound that applies, times {@code denominator}
      */
-    static BigDecimal of(MeterTerms terms, String currency, BigDecimal excess, BigDecimal share, BigDecimal denominator) {
+    static BigDecimal of(
+            MeterTerms terms, String currency, BigDecimal excess, BigDecimal share, BigDecimal denominator) {
         if (!terms.priced() || excess.signum() <= 0) {
             return BigDecimal.ZERO;
         }
@@ -25,10 +26,12 @@ final class UsagePrice {
         return switch (terms.pricing()) {
             case PER_UNIT -> excess.multiply(firstPrice);
             case GRADUATED -> graduated(terms, currency, excess, share);
-            case VOLUME -> excess.multiply(tierOf(terms, excess, share).unitPrices().get(currency));
-            case PACKAGE -> excess.divide(terms.packageSize().multiply(denominator), 0, RoundingMode.CEILING)
-                    .multiply(firstPrice)
-                    .multiply(denominator);
+            case VOLUME ->
+                excess.multiply(tierOf(terms, excess, share).unitPrices().get(currency));
+            case PACKAGE ->
+                excess.divide(terms.packageSize().multiply(denominator), 0, RoundingMode.CEILING)
+                        .multiply(firstPrice)
+                        .multiply(denominator);
         };
     }
 
@@ -36,7 +39,8 @@ final class UsagePrice {
         BigDecimal price = BigDecimal.ZERO;
         BigDecimal priced = BigDecimal.ZERO;
         for (Tier tier : terms.tiers()) {
-            BigDecimal upTo = tier.upTo() == null ? excess : excess.min(tier.upTo().multiply(share));
+            BigDecimal upTo =
+                    tier.upTo() == null ? excess : excess.min(tier.upTo().multiply(share));
             price = price.add(upTo.subtract(priced).multiply(tier.unitPrices().get(currency)));
             priced = upTo;
         }
@@ -45,7 +49,8 @@ final class UsagePrice {
 
     private static Tier tierOf(MeterTerms terms, BigDecimal excess, BigDecimal share) {
         return terms.tiers().stream()
-                .filter(tier -> tier.upTo() == null || excess.compareTo(tier.upTo().multiply(share)) <= 0)
+                .filter(tier ->
+                        tier.upTo() == null || excess.compareTo(tier.upTo().multiply(share)) <= 0)
                 .findFirst()
                 .orElseThrow();
     }

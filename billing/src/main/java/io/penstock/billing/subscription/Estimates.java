@@ -65,7 +65,9 @@ public class Estimates {
                     period,
                     currency,
                     charges.stream().map(Estimates::line).toList(),
-                    Arrays.stream(PricedMeter.values()).map(meter -> meter(meter, rated, present)).toList(),
+                    Arrays.stream(PricedMeter.values())
+                            .map(meter -> meter(meter, rated, present))
+                            .toList(),
                     capReached(rated, present),
                     nextInvoiceAt);
         };
@@ -77,7 +79,8 @@ public class Estimates {
     }
 
     private static Estimate.Meter meter(PricedMeter meter, List<RatedUsage> all, Phase present) {
-        List<RatedUsage> rated = all.stream().filter(use -> use.item().meter() == meter).toList();
+        List<RatedUsage> rated =
+                all.stream().filter(use -> use.item().meter() == meter).toList();
         BinaryOperator<BigDecimal> combine = meter == PricedMeter.CONNECTIONS ? BigDecimal::max : BigDecimal::add;
         BigDecimal cap = meter == PricedMeter.EGRESS ? egressCap(present) : null;
         return new Estimate.Meter(
@@ -85,7 +88,9 @@ public class Estimates {
                 meter.unit(),
                 PlanView.decimal(rated.stream().map(RatedUsage::quantity).reduce(BigDecimal.ZERO, combine)),
                 PlanView.decimal(
-                        cap != null ? cap : rated.stream().map(RatedUsage::included).reduce(BigDecimal.ZERO, combine)),
+                        cap != null
+                                ? cap
+                                : rated.stream().map(RatedUsage::included).reduce(BigDecimal.ZERO, combine)),
                 rated.stream().mapToLong(RatedUsage::amount).sum());
     }
 
@@ -95,7 +100,8 @@ public class Estimates {
         return cap != null
                 && rated.stream()
                         .filter(use -> use.phase().number() == present.number())
-                        .anyMatch(use -> use.item().meter() == PricedMeter.EGRESS && use.quantity().compareTo(cap) >= 0);
+                        .anyMatch(use -> use.item().meter() == PricedMeter.EGRESS
+                                && use.quantity().compareTo(cap) >= 0);
     }
 
     private static BigDecimal egressCap(Phase phase) {

@@ -12,7 +12,8 @@ public record Excess(String limit, long allowed, long used) {
     static List<Excess> of(PlanVersion from, PlanVersion to, Map<String, Long> overrides, Map<String, Long> used) {
         return Limits.ALL.stream()
                 .filter(limit -> !overrides.containsKey(limit))
-                .filter(limit -> Limits.exceeds(from.limits().get(limit), to.limits().get(limit)))
+                .filter(limit ->
+                        Limits.exceeds(from.limits().get(limit), to.limits().get(limit)))
                 .map(limit -> new Excess(limit, to.limits().get(limit), used.getOrDefault(limit, 0L)))
                 .filter(excess -> Limits.exceeds(excess.used, excess.allowed))
                 .toList();

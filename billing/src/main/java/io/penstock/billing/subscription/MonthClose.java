@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 @ApplicationScoped
 public class MonthClose {
     /** Usage that arrives this long after the month's end is still on the month's own invoice. */
-    public static final Duration COLLECTION_WINDOW = Duration.ofHours(72);
+    public static final Duration COLLECTION_WINDOW = Duration.ofDays(3);
 
     private final Customers customers;
     private final Subscriptions subscriptions;
@@ -33,7 +33,8 @@ public class MonthClose {
     private final UsageTotals usage;
     private final Issuer issuer;
 
-    MonthClose(Customers customers, Subscriptions subscriptions, PlanSchedule schedule, UsageTotals usage, Issuer issuer) {
+    MonthClose(
+            Customers customers, Subscriptions subscriptions, PlanSchedule schedule, UsageTotals usage, Issuer issuer) {
         this.customers = customers;
         this.subscriptions = subscriptions;
         this.schedule = schedule;
@@ -86,7 +87,8 @@ public class MonthClose {
         List<Charge> charges = new ArrayList<>(Fees.due(timeline, period, customer.currency, billed));
         rate(customer, timeline, period, cutOff).forEach(use -> use.charge().ifPresent(charges::add));
         for (BillingPeriod month : changed) {
-            rate(customer, timeline, month, cutOff).forEach(use -> use.correction(billed).ifPresent(charges::add));
+            rate(customer, timeline, month, cutOff)
+                    .forEach(use -> use.correction(billed).ifPresent(charges::add));
         }
         charges.addAll(Fees.due(timeline, period.next(), customer.currency, billed));
         return charges;

@@ -83,7 +83,8 @@ public class PlanChanges {
         if (first.dueNow() <= 0) {
             return;
         }
-        UpfrontCharge charge = payments.chargeUpfront(orgId, first.dueNow(), "Upgrade to " + first.target().name());
+        UpfrontCharge charge = payments.chargeUpfront(
+                orgId, first.dueNow(), "Upgrade to " + first.target().name());
         if (charge instanceof UpfrontCharge.Refused refused) {
             throw Problem.of(402, "payment_failed", refused.detail());
         }
@@ -129,6 +130,7 @@ public class PlanChanges {
             return Optional.empty();
         }
         Interval restOfMonth = new Interval(now, BillingPeriod.of(now).end());
-        return Optional.of(issuer.issue(customer, quote.draft(), new Issuer.Occasion(restOfMonth, now, false, null, null)));
+        return Optional.of(
+                issuer.issue(customer, quote.draft(), new Issuer.Occasion(restOfMonth, now, false, null, null)));
     }
 }

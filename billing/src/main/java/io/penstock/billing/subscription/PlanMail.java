@@ -42,7 +42,8 @@ class PlanMail {
     void trialEnds(Customer customer, SubscriptionRow row, PlanVersion plan, int days) {
         String then = row.scheduledPlan == null
                 ? "You chose to keep the plan, so it is charged from then on."
-                : "It then changes to the plan " + row.scheduledPlan + ". To keep " + plan.name() + ", choose it again.";
+                : "It then changes to the plan " + row.scheduledPlan + ". To keep " + plan.name()
+                        + ", choose it again.";
         send(
                 customer,
                 "trial-ends-" + days,
@@ -56,7 +57,8 @@ class PlanMail {
                 customer,
                 "plan-moves-" + row.revision,
                 "The " + to.name() + " plan changes on " + day(row.moveAt),
-                "On " + day(row.moveAt) + ", " + customer.name + " moves from version " + from.version() + " to version "
+                "On " + day(row.moveAt) + ", " + customer.name + " moves from version " + from.version()
+                        + " to version "
                         + to.version() + " of the " + to.name() + " plan.\nThe monthly fee is "
                         + Money.format(from.price(currency), currency) + " now and "
                         + Money.format(to.price(currency), currency) + " then. Limits and usage prices may differ too."

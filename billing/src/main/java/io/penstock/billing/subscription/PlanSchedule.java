@@ -145,7 +145,8 @@ public class PlanSchedule {
             if (wanted != null) {
                 PlanVersion target = catalog.current().version(row.planKey, wanted);
                 subscriptions.promise(customer, target);
-                row.moveAt = BillingPeriod.of(now.plus(MOVE_NOTICE).minusSeconds(1)).end();
+                row.moveAt =
+                        BillingPeriod.of(now.plus(MOVE_NOTICE).minusSeconds(1)).end();
                 mail.moves(customer, row, subscriptions.plan(row), target);
             }
         } else if (wanted != null && !now.isBefore(row.moveAt)) {
@@ -200,7 +201,9 @@ public class PlanSchedule {
     private static void setDue(SubscriptionRow row, Instant now) {
         Stream<Instant> reminders = row.trialEndsAt == null
                 ? Stream.of()
-                : TRIAL_REMINDER_DAYS.stream().map(days -> reminderAt(row, days)).filter(now::isBefore);
+                : TRIAL_REMINDER_DAYS.stream()
+                        .map(days -> reminderAt(row, days))
+                        .filter(now::isBefore);
         Instant scheduled = row.retryAt == null ? row.scheduledAt : row.retryAt;
         row.dueAt = Stream.concat(reminders, Stream.of(scheduled, row.trialEndsAt, row.moveAt))
                 .filter(Objects::nonNull)

@@ -13,7 +13,12 @@ import java.util.List;
  * @param refusals why it cannot be done; the first is the answer to an attempt
  */
 record Quote(
-        Action action, PlanVersion target, Instant effectiveAt, Draft draft, List<Excess> excess, List<Problem> refusals) {
+        Action action,
+        PlanVersion target,
+        Instant effectiveAt,
+        Draft draft,
+        List<Excess> excess,
+        List<Problem> refusals) {
 
     enum Action {
         /** The present plan was chosen. That withdraws a scheduled change and confirms a trial. */

@@ -57,7 +57,8 @@ class Quotes {
         String defaultPlan = catalog.current().defaultPlan();
         PlanVersion target = clean(planKey).equals(present.key())
                 ? present
-                : newest(customer, planKey, plan -> plan.isPublic() || plan.key().equals(defaultPlan));
+                : newest(
+                        customer, planKey, plan -> plan.isPublic() || plan.key().equals(defaultPlan));
         List<Problem> refusals = new ArrayList<>();
         if (customer.closed) {
             refusals.add(Problem.conflict("The organisation is closed."));
@@ -94,7 +95,9 @@ class Quotes {
         }
         List<Charge> charges = prorations(customer, target, now);
         Draft plain = Draft.of(charges, taxRates.of(customer), 0, 0, 0);
-        return plain.total() > 0 && plain.total() >= catalog.current().terms(customer.currency).minimumCharge()
+        return plain.total() > 0
+                        && plain.total()
+                                >= catalog.current().terms(customer.currency).minimumCharge()
                 ? new Quote(Action.UPGRADE, target, now, issuer.draft(customer, charges, now), excess, refusals)
                 : new Quote(Action.UPGRADE_BILLED_LATER, target, now, plain, excess, refusals);
     }
@@ -104,7 +107,8 @@ class Quotes {
         BillingPeriod period = BillingPeriod.of(now);
         Timeline timeline = subscriptions.timeline(customer.orgId).changedTo(target, false, now);
         return Fees.due(timeline, period, customer.currency, issuer.billed(customer.orgId, period)).stream()
-                .filter(fee -> fee.amount() < 0 || fee.basis().item().phase() == timeline.present().number())
+                .filter(fee -> fee.amount() < 0
+                        || fee.basis().item().phase() == timeline.present().number())
                 .toList();
     }
 
@@ -115,10 +119,15 @@ class Quotes {
                 .filter(allowed)
                 .orElseThrow(() -> Problem.invalid(
                         "plan",
-                        "one of " + book.offers().stream().filter(allowed).map(PlanVersion::key).collect(Collectors.joining(", "))));
+                        "one of "
+                                + book.offers().stream()
+                                        .filter(allowed)
+                                        .map(PlanVersion::key)
+                                        .collect(Collectors.joining(", "))));
         if (plan.priced() && !book.currencies().containsKey(customer.currency)) {
             throw Problem.invalid(
-                    "plan", "it is not sold in " + customer.currency + "; choose another currency in the billing profile");
+                    "plan",
+                    "it is not sold in " + customer.currency + "; choose another currency in the billing profile");
         }
         return plan;
     }
@@ -128,7 +137,8 @@ class Quotes {
     }
 
     private static Problem overdue(InvoiceView invoice) {
-        return Problem.of(402, "payment_required", "Invoice " + invoice.number() + " is overdue. Pay it before you upgrade.");
+        return Problem.of(
+                402, "payment_required", "Invoice " + invoice.number() + " is overdue. Pay it before you upgrade.");
     }
 
     private static Problem infeasible(PlanVersion target, List<Excess> excess) {

@@ -159,7 +159,8 @@ public class SubscriptionResource {
         List<PreviewLine> lines = quote.action() == Quote.Action.START_TRIAL
                 ? List.of(new PreviewLine("Trial of " + quote.target().trialDays() + " days, without charge", 0))
                 : draft.lines().stream()
-                        .map(line -> new PreviewLine(line.charge().description(), line.charge().amount()))
+                        .map(line -> new PreviewLine(
+                                line.charge().description(), line.charge().amount()))
                         .toList();
         return new Preview(
                 quote.target().key(),

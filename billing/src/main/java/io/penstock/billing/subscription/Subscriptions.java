@@ -110,18 +110,11 @@ public class Subscriptions {
     /** Puts the organisation on a plan from {@code at} on, and drops whatever was scheduled for the previous one. */
     void start(Customer customer, SubscriptionRow row, PlanVersion plan, Instant at, Instant trialEndsAt) {
         promise(customer, plan);
-        sql.update(
-                """
+        sql.update("""
                 insert into subscription_phase (org_id, number, plan_key, plan_version, trial, starts_at)
                 select ?, coalesce(max(number), 0) + 1, ?, ?, ?, greatest(?, max(starts_at))
                 from subscription_phase where org_id = ?
-                """,
-                row.orgId,
-                plan.key(),
-                plan.version(),
-                trialEndsAt != null,
-                at,
-                row.orgId);
+                """, row.orgId, plan.key(), plan.version(), trialEndsAt != null, at, row.orgId);
         row.revision++;
         row.planKey = plan.key();
         row.planVersion = plan.version();

@@ -31,7 +31,11 @@ class CatalogFileTest {
     }
 
     private static String at(String text, int linesBelow) {
-        long line = SHIPPED.substring(0, SHIPPED.indexOf(text)).chars().filter(c -> c == '\n').count() + 1;
+        long line = SHIPPED.substring(0, SHIPPED.indexOf(text))
+                        .chars()
+                        .filter(c -> c == '\n')
+                        .count()
+                + 1;
         return "plans.yaml:" + (line + linesBelow) + ": ";
     }
 
@@ -45,16 +49,21 @@ class CatalogFileTest {
         assertThat(book.defaultVersion().limits())
                 .containsEntry("storage_bytes", 15L << 30)
                 .containsEntry("payload_bytes", 1L << 20);
-        assertThat(book.version("developer", 1).prices()).containsEntry("USD", 2900L).containsEntry("JPY", 4400L);
-        assertThat(book.version("pro", 1).meters().get(PricedMeter.EGRESS).included()).isEqualByComparingTo("1000");
+        assertThat(book.version("developer", 1).prices())
+                .containsEntry("USD", 2900L)
+                .containsEntry("JPY", 4400L);
+        assertThat(book.version("pro", 1).meters().get(PricedMeter.EGRESS).included())
+                .isEqualByComparingTo("1000");
         assertThat(book.version("unlimited", 1).limits().values()).hasSize(14).containsOnly(Limits.UNLIMITED);
         assertThat(book.version("unlimited", 1).dunning()).isNull();
     }
 
     @Test
     void byteOrderMarkAndWindowsLineEndsChangeNothing() {
-        assertThat(parse("\uFEFF" + SHIPPED.replace("\n", "\r\n")).book()).isEqualTo(parse(SHIPPED).book());
-        assertThatThrownBy(() -> parse("\uFEFF" + edited("members: 5", "members: x").replace("\n", "\r\n")))
+        assertThat(parse("\uFEFF" + SHIPPED.replace("\n", "\r\n")).book())
+                .isEqualTo(parse(SHIPPED).book());
+        assertThatThrownBy(() ->
+                        parse("\uFEFF" + edited("members: 5", "members: x").replace("\n", "\r\n")))
                 .hasMessageStartingWith(at("members: 5", 0));
     }
 
@@ -69,12 +78,14 @@ class CatalogFileTest {
             Unlimited | -1
             """)
     void readsSizesAsPeopleWriteThem(String size, long bytes) {
-        assertThat(parse(edited("15 GiB", size)).book().defaultVersion().limits()).containsEntry("storage_bytes", bytes);
+        assertThat(parse(edited("15 GiB", size)).book().defaultVersion().limits())
+                .containsEntry("storage_bytes", bytes);
     }
 
     @Test
     void norwayIsACountryAndNotFalse() {
-        assertThat(parse(edited("# DE: 19%", "NO: 25,5 %")).book().taxRates().get("NO")).isEqualByComparingTo("25.5");
+        assertThat(parse(edited("# DE: 19%", "NO: 25,5 %")).book().taxRates().get("NO"))
+                .isEqualByComparingTo("25.5");
     }
 
     @ParameterizedTest
@@ -132,7 +143,8 @@ class CatalogFileTest {
     void refusesTabsOtherEncodingsAndAMissingUnlimitedPlan() {
         assertThatThrownBy(() -> parse(edited("          members: 5", "\tmembers: 5")))
                 .hasMessage(at("members: 5", 0) + "this line is indented with a tab; use spaces");
-        assertThatThrownBy(() -> CatalogFile.parse("plans.yaml", edited("Example City", "Köln").getBytes(ISO_8859_1)))
+        assertThatThrownBy(() -> CatalogFile.parse(
+                        "plans.yaml", edited("Example City", "Köln").getBytes(ISO_8859_1)))
                 .hasMessageStartingWith(at("Example City", 0) + "this is not UTF-8");
         assertThatThrownBy(() -> CatalogFile.parse("plans.yaml", SHIPPED.getBytes(UTF_16)))
                 .hasMessageStartingWith("plans.yaml:1: this is not UTF-8");
@@ -165,11 +177,13 @@ class CatalogFileTest {
         parse(edited("USD: 199,", "USD: 199.00,")).requireUnchanged(sold("pro"));
 
         assertThatThrownBy(() -> parse(edited("  pro:", "  business:")).requireUnchanged(sold("pro")))
-                .hasMessage(at("\nplans:", 1) + "version 1 of plan pro has been sold and cannot be removed; put it back");
+                .hasMessage(
+                        at("\nplans:", 1) + "version 1 of plan pro has been sold and cannot be removed; put it back");
     }
 
     private static SoldVersion sold(String plan) {
-        return new SoldVersion(plan, 1, "USD", parse(SHIPPED).book().version(plan, 1).terms("USD"));
+        return new SoldVersion(
+                plan, 1, "USD", parse(SHIPPED).book().version(plan, 1).terms("USD"));
     }
 
     @Test

@@ -80,7 +80,8 @@ class CatalogTest extends BillingTest {
         assertThat(data.at("/2/meters/0").toString()).isEqualTo("""
                 {"meter":"egress_bytes","unit":"GB","included":"1000","capped":false,"pricing":"graduated",\
                 "package_size":null,"tiers":[{"up_to":"10000","unit_price":"12"},{"up_to":null,"unit_price":"7.5"}]}""");
-        assertThat(api().get("/staff/plans").expect(200).findValuesAsText("key")).contains("unlimited");
+        assertThat(api().get("/staff/plans").expect(200).findValuesAsText("key"))
+                .contains("unlimited");
         api().get("/plans?currency=CHF").expect(422);
     }
 }

@@ -52,8 +52,9 @@ public class TestingCatalog {
     String text() {
         StringBuilder text = new StringBuilder(
                 new String(CatalogFile.shipped(), UTF_8).replace("tax_rates:", "tax_rates: { NZ: 15%, IS: 24% }"));
-        versions.forEach((key, list) -> text.append("  %s: { name: Test, description: Test, public: %s, versions: [%s] }\n"
-                .formatted(key, onSale.get(key), list)));
+        versions.forEach(
+                (key, list) -> text.append("  %s: { name: Test, description: Test, public: %s, versions: [%s] }\n"
+                        .formatted(key, onSale.get(key), list)));
         return text.toString();
     }
 }

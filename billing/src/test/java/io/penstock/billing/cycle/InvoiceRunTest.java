@@ -54,16 +54,22 @@ class InvoiceRunTest extends InvoicingTest {
     private List<Object> books(Org org) {
         return List.of(
                 invoicesOf(org).stream()
-                        .map(invoice -> List.of(invoice.periodStart(), lines(invoice), invoice.total(), invoice.status()))
+                        .map(invoice ->
+                                List.of(invoice.periodStart(), lines(invoice), invoice.total(), invoice.status()))
                         .toList(),
-                Arrays.stream(LedgerAccount.values()).map(account -> balance(org, account)).toList(),
+                Arrays.stream(LedgerAccount.values())
+                        .map(account -> balance(org, account))
+                        .toList(),
                 mailSubjects(org).size());
     }
 
     private void assertNumbersHaveNoGaps() {
-        List<String> numbers = transactions.worker(
-                () -> sql.list("select number from invoice where kind = 'INVOICE' order by position", row -> row.getString(1)));
-        assertThat(numbers).isEqualTo(IntStream.rangeClosed(1, numbers.size()).mapToObj("INV-%06d"::formatted).toList());
+        List<String> numbers = transactions.worker(() -> sql.list(
+                "select number from invoice where kind = 'INVOICE' order by position", row -> row.getString(1)));
+        assertThat(numbers)
+                .isEqualTo(IntStream.rangeClosed(1, numbers.size())
+                        .mapToObj("INV-%06d"::formatted)
+                        .toList());
     }
 
     @Test
@@ -77,10 +83,15 @@ class InvoiceRunTest extends InvoicingTest {
         clock.moveTo(MonthClose.dueAt(third));
         assertThat(run.round()).isEqualTo(new InvoiceRun.Result(1, 0));
         assertThat(run.round().closed()).isZero();
-        assertThat(invoicesOf(org)).map(InvoiceView::periodStart).containsExactly(month.start(), month.end(), third.start());
-        assertThat(invoicesOf(org)).map(InvoicingTest::lines)
+        assertThat(invoicesOf(org))
+                .map(InvoiceView::periodStart)
+                .containsExactly(month.start(), month.end(), third.start());
+        assertThat(invoicesOf(org))
+                .map(InvoicingTest::lines)
                 .containsExactly(
-                        List.of("FLAT 2900", "USAGE 450", "FLAT 2900"), List.of("USAGE 10211", "FLAT 2900"), List.of("FLAT 2900"));
+                        List.of("FLAT 2900", "USAGE 450", "FLAT 2900"),
+                        List.of("USAGE 10211", "FLAT 2900"),
+                        List.of("FLAT 2900"));
     }
 
     @Test
@@ -116,15 +127,19 @@ class InvoiceRunTest extends InvoicingTest {
     @Test
     void case22RunKilledAt100RandomPointsGivesTheSameInvoices() throws SQLException {
         long seed = 22;
-        List<Org> undisturbed = IntStream.range(0, KINDS).mapToObj(this::organisation).toList();
-        List<Org> disturbed = IntStream.range(0, 10 * KINDS).mapToObj(i -> organisation(i % KINDS)).toList();
+        List<Org> undisturbed =
+                IntStream.range(0, KINDS).mapToObj(this::organisation).toList();
+        List<Org> disturbed = IntStream.range(0, 10 * KINDS)
+                .mapToObj(i -> organisation(i % KINDS))
+                .toList();
         close(month.next().next().next(), undisturbed.toArray(Org[]::new));
 
         crashes.arm(new Random(seed), 80, 20);
         int leftAfterCommit;
         long beforeCommit;
         try {
-            assertThat(Stream.generate(this::finishes).limit(200).anyMatch(finished -> finished)).isTrue();
+            assertThat(Stream.generate(this::finishes).limit(200).anyMatch(finished -> finished))
+                    .isTrue();
         } finally {
             leftAfterCommit = crashes.leftAfterCommit();
             beforeCommit = crashes.disarm();

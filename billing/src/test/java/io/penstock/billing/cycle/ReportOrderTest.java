@@ -40,7 +40,8 @@ class ReportOrderTest extends InvoicingTest {
             }
             Collections.shuffle(reports, random);
             for (int from = 0; from < reports.size(); from += 4) {
-                intake.ingest(reports.subList(from, Math.min(from + 4, reports.size())), start.plus(Duration.ofDays(1)));
+                intake.ingest(
+                        reports.subList(from, Math.min(from + 4, reports.size())), start.plus(Duration.ofDays(1)));
             }
         }
 

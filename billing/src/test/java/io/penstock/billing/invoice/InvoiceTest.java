@@ -44,12 +44,15 @@ class InvoiceTest extends InvoicingTest {
     }
 
     private List<String> hours(Org org, InvoiceView invoice, int line) {
-        String path = org.path("/invoices/" + invoice.id() + "/lines/" + invoice.lines().get(line).id() + "/hours?limit=2");
+        String path = org.path("/invoices/" + invoice.id() + "/lines/"
+                + invoice.lines().get(line).id() + "/hours?limit=2");
         List<String> quantities = new ArrayList<>();
         for (String cursor = ""; cursor != null; ) {
             JsonNode page = api().get(path + cursor).expect(200);
             page.get("data").forEach(hour -> quantities.add(hour.get("quantity").textValue()));
-            cursor = page.get("next_cursor").isNull() ? null : "&cursor=" + page.get("next_cursor").asText();
+            cursor = page.get("next_cursor").isNull()
+                    ? null
+                    : "&cursor=" + page.get("next_cursor").asText();
         }
         return quantities;
     }
@@ -60,9 +63,15 @@ class InvoiceTest extends InvoicingTest {
         addEgress(org, month.start(), "100");
         addEgress(org, month.end().minusSeconds(1), "23.456789012");
         addEgress(org, month.end(), "5000");
-        addUsage(org, day(month, 2), Usage.only("storage_byte_seconds", BigInteger.valueOf(month.seconds() * 50_000_000_000L)));
+        addUsage(
+                org,
+                day(month, 2),
+                Usage.only("storage_byte_seconds", BigInteger.valueOf(month.seconds() * 50_000_000_000L)));
         for (int hour = 0; hour < 40; hour++) {
-            addUsage(org, day(month, 3).plus(Duration.ofHours(hour)), Usage.NONE.withConnections(hour == 0 ? 9000 : 601));
+            addUsage(
+                    org,
+                    day(month, 3).plus(Duration.ofHours(hour)),
+                    Usage.NONE.withConnections(hour == 0 ? 9000 : 601));
         }
 
         InvoiceView invoice = close(month, org);
@@ -79,8 +88,10 @@ class InvoiceTest extends InvoicingTest {
         assertThat(json.at("/customer/address").toString()).isEqualTo("[\"1 Main Street\",\"Łódź\"]");
         assertThat(json.at("/lines/1").toString())
                 .contains("\"kind\":\"usage\"", "\"meter\":\"egress_bytes\"")
-                .contains("\"quantity\":\"123.456789012\",\"unit\":\"GB\",\"included\":\"100\",\"unit_price\":\"0.09\"");
-        assertThat(api().get(org.path("/invoices")).expect(200).at("/data/0").has("lines")).isFalse();
+                .contains(
+                        "\"quantity\":\"123.456789012\",\"unit\":\"GB\",\"included\":\"100\",\"unit_price\":\"0.09\"");
+        assertThat(api().get(org.path("/invoices")).expect(200).at("/data/0").has("lines"))
+                .isFalse();
     }
 
     @Test
@@ -120,7 +131,8 @@ class InvoiceTest extends InvoicingTest {
         addEgress(org, month.start(), "20");
 
         InvoiceView covered = close(month, org);
-        assertThat(covered).extracting(InvoiceView::creditsApplied, InvoiceView::total, InvoiceView::status)
+        assertThat(covered)
+                .extracting(InvoiceView::creditsApplied, InvoiceView::total, InvoiceView::status)
                 .containsExactly(1000L, 0L, Status.PAID);
         assertThat(api().get(org.path("/credits")).expect(200).findValuesAsText("remaining"))
                 .containsExactly("0", "0", "4200", "300");
@@ -147,12 +159,17 @@ class InvoiceTest extends InvoicingTest {
         assertThatThrownBy(() -> transactions.tenant(org.id(), () -> credits.approve(org.id(), id, "usr_a")))
                 .hasMessageContaining("another staff member");
         for (int i = 0; i < 2; i++) {
-            assertThat(transactions.tenant(org.id(), () -> credits.approve(org.id(), id, "usr_b")).state())
+            assertThat(transactions
+                            .tenant(org.id(), () -> credits.approve(org.id(), id, "usr_b"))
+                            .state())
                     .isEqualTo(CreditView.State.GRANTED);
         }
         assertThat(creditBalance(org)).isEqualTo(100_001);
         JsonNode page = api().get(org.path("/credits?limit=1")).expect(200);
-        assertThat(api().get(org.path("/credits?cursor=" + page.get("next_cursor").asText())).expect(200).findValuesAsText("amount"))
+        assertThat(api().get(org.path(
+                                "/credits?cursor=" + page.get("next_cursor").asText()))
+                        .expect(200)
+                        .findValuesAsText("amount"))
                 .containsExactly("50000");
         assertThatThrownBy(() -> grant(org, 0, null)).hasMessageStartingWith("amount");
         assertThatThrownBy(() -> grant(org, 1, month.start().minusSeconds(1))).hasMessageStartingWith("expires_at");
@@ -175,7 +192,12 @@ class InvoiceTest extends InvoicingTest {
 
         List<InvoiceView> all = invoicesOf(org);
         assertThat(all)
-                .extracting(InvoiceView::kind, InvoiceView::status, InvoiceView::subtotal, InvoiceView::tax, InvoiceView::corrects)
+                .extracting(
+                        InvoiceView::kind,
+                        InvoiceView::status,
+                        InvoiceView::subtotal,
+                        InvoiceView::tax,
+                        InvoiceView::corrects)
                 .containsExactly(
                         tuple(Kind.INVOICE, Status.VOID, 10_000L, 2400L, null),
                         tuple(Kind.CREDIT_NOTE, Status.PAID, -10_000L, -2400L, taxed.id()),
@@ -213,7 +235,8 @@ class InvoiceTest extends InvoicingTest {
     @Test
     void case29ActualUsageAfterAnEstimateIsAnAdjustmentAndTheOldHoursStay() {
         Org org = withoutFee("US");
-        IntStream.rangeClosed(1, 3).forEach(day -> addUsage(org, day(month, day), egress("10").withEstimated(true)));
+        IntStream.rangeClosed(1, 3)
+                .forEach(day -> addUsage(org, day(month, day), egress("10").withEstimated(true)));
         InvoiceView first = close(month, org);
 
         addEgress(org, day(month, 2), "2.5");
@@ -232,12 +255,15 @@ class InvoiceTest extends InvoicingTest {
         long seed = 15;
         Random random = new Random(seed);
         List<Runnable> arrivals = new ArrayList<>();
-        Org[] orgs = IntStream.range(0, 4).mapToObj(i -> customer("developer", "US")).toArray(Org[]::new);
+        Org[] orgs =
+                IntStream.range(0, 4).mapToObj(i -> customer("developer", "US")).toArray(Org[]::new);
         for (int i = 0; i < 12; i++) {
             Usage usage = Usage.only("egress_bytes", BigInteger.valueOf(random.nextLong(90_000_000_000L)));
             int day = 1 + random.nextInt(3);
             addUsage(orgs[0], day(month, day), usage);
-            List.of(orgs).subList(1, orgs.length).forEach(org -> arrivals.add(() -> addUsage(org, day(month, day), usage)));
+            List.of(orgs)
+                    .subList(1, orgs.length)
+                    .forEach(org -> arrivals.add(() -> addUsage(org, day(month, day), usage)));
         }
         Collections.shuffle(arrivals, random);
 
@@ -248,7 +274,10 @@ class InvoiceTest extends InvoicingTest {
 
         long onTime = balance(orgs[0], LedgerAccount.REVENUE);
         assertThat(onTime).isLessThan(-4 * 2900);
-        assertThat(orgs).allSatisfy(org -> assertThat(balance(org, LedgerAccount.REVENUE)).as("seed %d", seed).isEqualTo(onTime));
+        assertThat(orgs)
+                .allSatisfy(org -> assertThat(balance(org, LedgerAccount.REVENUE))
+                        .as("seed %d", seed)
+                        .isEqualTo(onTime));
     }
 
     @Test
@@ -262,7 +291,8 @@ class InvoiceTest extends InvoicingTest {
             transactions.tenant(org.id(), () -> invoices.voidInvoice(org.id(), invoice.id(), "our mistake"));
         }
 
-        assertThat(invoicesOf(org)).extracting(InvoiceView::status, InvoiceView::total)
+        assertThat(invoicesOf(org))
+                .extracting(InvoiceView::status, InvoiceView::total)
                 .containsExactly(tuple(Status.VOID, 5670L), tuple(Status.PAID, -5670L));
         assertThat(creditBalance(org)).isEqualTo(3000);
         assertThat(balance(org, LedgerAccount.REVENUE)).isZero();
@@ -284,7 +314,8 @@ class InvoiceTest extends InvoicingTest {
         assertThat(note.tax()).isEqualTo(-300);
         assertThat(balance(org, LedgerAccount.CASH)).isEqualTo(4700);
         assertThatThrownBy(() -> refund(org, invoice, 4371)).hasMessageContaining("at most 43.70 USD");
-        assertThatThrownBy(() -> transactions.tenant(org.id(), () -> invoices.voidInvoice(org.id(), invoice.id(), "no")))
+        assertThatThrownBy(
+                        () -> transactions.tenant(org.id(), () -> invoices.voidInvoice(org.id(), invoice.id(), "no")))
                 .hasMessageContaining("cannot be voided");
     }
 
@@ -297,16 +328,23 @@ class InvoiceTest extends InvoicingTest {
         Org org = customer("developer", "US");
         pay(org, close(month, org), 5800);
         Map<String, String> refused = Map.of(
-                "update invoice set subtotal = 1, total = 1, amount_paid = 1", "cannot be changed",
-                "update invoice set customer = '{}'", "cannot be changed",
-                "update invoice set status = 'OPEN'", "cannot be changed",
-                "delete from invoice", "cannot be changed",
-                "update invoice_line set description = 'x'", "cannot be changed",
-                "delete from ledger_entry", "cannot be changed",
+                "update invoice set subtotal = 1, total = 1, amount_paid = 1",
+                "cannot be changed",
+                "update invoice set customer = '{}'",
+                "cannot be changed",
+                "update invoice set status = 'OPEN'",
+                "cannot be changed",
+                "delete from invoice",
+                "cannot be changed",
+                "update invoice_line set description = 'x'",
+                "cannot be changed",
+                "delete from ledger_entry",
+                "cannot be changed",
                 "insert into invoice_line (id, invoice_id, org_id, position, kind, description, amount, tax, billed_seconds,"
                         + " rated_amount, windows) select 'x', id, org_id, 9, 'FLAT', 'x', 0, 0, 0, 0, '{}' from invoice",
                 "do not add up",
-                "insert into ledger_entry values ('x', 'CASH', app_org(), 'USD', 1, 'x', 'x', now())", "does not balance",
+                "insert into ledger_entry values ('x', 'CASH', app_org(), 'USD', 1, 'x', 'x', now())",
+                "does not balance",
                 "insert into ledger_entry values ('x', 'CASH', app_org(), 'USD', 1, 'x', 'x', now()),"
                         + " ('x', 'TAX', app_org(), 'EUR', -1, 'x', 'x', now())",
                 "does not balance");
@@ -330,7 +368,8 @@ class InvoiceTest extends InvoicingTest {
         String path = "/invoices/" + invoice.id();
 
         api().get(other.path(path)).expect(404);
-        api().get(other.path(path + "/lines/" + invoice.lines().get(1).id() + "/hours")).expect(404);
+        api().get(other.path(path + "/lines/" + invoice.lines().get(1).id() + "/hours"))
+                .expect(404);
         assertThat(api().get(other.path("/invoices")).expect(200).get("data")).isEmpty();
         assertThat(api().get(other.path("/credits")).expect(200).get("data")).isEmpty();
         assertThatThrownBy(() -> transactions.worker(() -> invoices.recordPayment(other.id(), invoice.id(), 1, "x")))

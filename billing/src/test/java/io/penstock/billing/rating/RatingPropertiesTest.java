@@ -51,7 +51,8 @@ class RatingPropertiesTest {
                         new BillingPeriod(YearMonth.of(2027, 1).plusMonths(random.nextInt(48))),
                         List.of("USD", "JPY", "KWD").get(random.nextInt(3)),
                         pricing,
-                        TestingPlans.plan(random.nextInt(100_000), PricedMeter.EGRESS, random.nextInt(500), pricing, tiers)));
+                        TestingPlans.plan(
+                                random.nextInt(100_000), PricedMeter.EGRESS, random.nextInt(500), pricing, tiers)));
             } catch (AssertionError failed) {
                 throw new AssertionError("seed " + seed + ": " + failed.getMessage(), failed);
             }
@@ -75,10 +76,14 @@ class RatingPropertiesTest {
                 List<Charge> charges = random.longs(1 + random.nextInt(4), -60, 120)
                         .mapToObj(amount -> new Charge(LineKind.USAGE, "", null, null, amount, null))
                         .toList();
-                owed += charges.stream().mapToLong(charge -> charge.amount() + tax.on(charge.amount())).sum();
+                owed += charges.stream()
+                        .mapToLong(charge -> charge.amount() + tax.on(charge.amount()))
+                        .sum();
                 Draft draft = Draft.of(charges, tax, carried, credit, 50);
 
-                assertThat(draft.lines().stream().mapToLong(line -> line.charge().amount() + line.tax()).sum())
+                assertThat(draft.lines().stream()
+                                .mapToLong(line -> line.charge().amount() + line.tax())
+                                .sum())
                         .isEqualTo(draft.total() + draft.creditsApplied());
                 assertThat(draft.total() <= 0 || draft.total() >= 50).isTrue();
                 assertThat(draft.creditsApplied()).isBetween(0L, credit);
@@ -97,13 +102,15 @@ class RatingPropertiesTest {
     void ratingAgainAddsNothing() {
         forAll(sample -> {
             Timeline timeline = sample.timeline().changedTo(sample.plan(), false, sample.instant());
-            RatedUsage usage = rate(timeline, sample.month(), sample.currency(), sample.random().nextLong(MAX_BYTES));
+            RatedUsage usage = rate(
+                    timeline, sample.month(), sample.currency(), sample.random().nextLong(MAX_BYTES));
             Map<Item, Billed> billed = new HashMap<>();
             bill(billed, Fees.due(sample.timeline(), sample.month(), sample.currency(), billed));
             bill(billed, Fees.due(timeline, sample.month(), sample.currency(), billed));
             bill(billed, usage.charge().stream().toList());
 
-            assertThat(Fees.due(timeline, sample.month(), sample.currency(), billed)).isEmpty();
+            assertThat(Fees.due(timeline, sample.month(), sample.currency(), billed))
+                    .isEmpty();
             assertThat(usage.correction(billed)).isEmpty();
         });
     }
@@ -115,8 +122,13 @@ class RatingPropertiesTest {
             List<Charge> lines = new ArrayList<>();
             RatedUsage usage = null;
             for (int round = 0; round < 4; round++) {
-                usage = rate(sample.timeline(), sample.month(), sample.currency(), sample.random().nextLong(MAX_BYTES));
-                List<Charge> added = (round == 0 ? usage.charge() : usage.correction(billed)).stream().toList();
+                usage = rate(
+                        sample.timeline(),
+                        sample.month(),
+                        sample.currency(),
+                        sample.random().nextLong(MAX_BYTES));
+                List<Charge> added = (round == 0 ? usage.charge() : usage.correction(billed))
+                        .stream().toList();
                 bill(billed, added);
                 lines.addAll(added);
             }
@@ -155,7 +167,11 @@ class RatingPropertiesTest {
                             .stream())
                     .mapToLong(RatedUsage::amount)
                     .sum();
-            long whole = rate(sample.timeline(), sample.month(), sample.currency(), perSecond * sample.month().seconds())
+            long whole = rate(
+                            sample.timeline(),
+                            sample.month(),
+                            sample.currency(),
+                            perSecond * sample.month().seconds())
                     .amount();
 
             assertThat(parts - whole).isBetween(-1L, 1L);

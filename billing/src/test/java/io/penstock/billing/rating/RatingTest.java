@@ -30,7 +30,9 @@ class RatingTest {
     }
 
     private static List<Long> fees(Timeline timeline, String month, Map<Item, Billed> billed) {
-        return Fees.due(timeline, BillingPeriod.parse(month), "USD", billed).stream().map(Charge::amount).toList();
+        return Fees.due(timeline, BillingPeriod.parse(month), "USD", billed).stream()
+                .map(Charge::amount)
+                .toList();
     }
 
     @Test
@@ -45,7 +47,8 @@ class RatingTest {
 
     @Test
     void tiersAreSummedExactlyAndRoundedOnce() {
-        assertThat(amount(plan(0, EGRESS, 0, Pricing.GRADUATED, "0.004", "1", "0.004"), "USD", 2 * GB)).isEqualTo(1);
+        assertThat(amount(plan(0, EGRESS, 0, Pricing.GRADUATED, "0.004", "1", "0.004"), "USD", 2 * GB))
+                .isEqualTo(1);
     }
 
     @Test
@@ -60,7 +63,9 @@ class RatingTest {
     void everyStartedPackageCounts() {
         PlanVersion plan = plan(0, CONNECTIONS, 500, Pricing.PACKAGE, "5");
 
-        assertThat(List.of(500L, 501L, 600L, 601L)).map(raw -> amount(plan, "USD", raw)).containsExactly(0L, 500L, 500L, 1000L);
+        assertThat(List.of(500L, 501L, 600L, 601L))
+                .map(raw -> amount(plan, "USD", raw))
+                .containsExactly(0L, 500L, 500L, 1000L);
     }
 
     @Test
@@ -90,9 +95,14 @@ class RatingTest {
     void case12LeapFebruaryHas29Days() {
         Timeline storage = since(Instant.EPOCH, plan(0, STORAGE, 0, Pricing.PER_UNIT, "28"));
 
-        assertThat(fees(since(Instant.parse("2028-02-29T00:00:00Z"), fee(2900)), "2028-02", Map.of())).containsExactly(100L);
-        assertThat(rate(storage, BillingPeriod.parse("2028-02"), "USD", 29 * DAY * GB).amount()).isEqualTo(2800);
-        assertThat(rate(storage, BillingPeriod.parse("2027-02"), "USD", 29 * DAY * GB).amount()).isEqualTo(2900);
+        assertThat(fees(since(Instant.parse("2028-02-29T00:00:00Z"), fee(2900)), "2028-02", Map.of()))
+                .containsExactly(100L);
+        assertThat(rate(storage, BillingPeriod.parse("2028-02"), "USD", 29 * DAY * GB)
+                        .amount())
+                .isEqualTo(2800);
+        assertThat(rate(storage, BillingPeriod.parse("2027-02"), "USD", 29 * DAY * GB)
+                        .amount())
+                .isEqualTo(2900);
     }
 
     @Test
@@ -112,7 +122,8 @@ class RatingTest {
     @Test
     void quantityWithoutAFiniteDecimalIsStillExact() {
         // A third of a GB-month at 0.015 is exactly half a cent. 0.333333333333 GB-months would round down.
-        assertThat(amount(plan(0, STORAGE, 0, Pricing.PER_UNIT, "0.015"), "USD", 10 * DAY * GB)).isEqualTo(1);
+        assertThat(amount(plan(0, STORAGE, 0, Pricing.PER_UNIT, "0.015"), "USD", 10 * DAY * GB))
+                .isEqualTo(1);
     }
 
     @Test
@@ -120,9 +131,12 @@ class RatingTest {
         Timeline upgraded = since(APRIL.start(), fee(2900)).changedTo(fee(19_900), false, MID_APRIL);
         Item old = new Item(1, APRIL, null);
 
-        assertThat(fees(upgraded, "2027-04", Map.of(old, new Billed(30 * DAY, 2900, 2900)))).containsExactly(-1450L, 9950L);
-        assertThat(fees(upgraded, "2027-04", Map.of(old, new Billed(30 * DAY, 2900, 1000)))).containsExactly(-500L, 9950L);
-        assertThat(fees(upgraded, "2027-04", Map.of(old, new Billed(30 * DAY, 2900, 0)))).containsExactly(9950L);
+        assertThat(fees(upgraded, "2027-04", Map.of(old, new Billed(30 * DAY, 2900, 2900))))
+                .containsExactly(-1450L, 9950L);
+        assertThat(fees(upgraded, "2027-04", Map.of(old, new Billed(30 * DAY, 2900, 1000))))
+                .containsExactly(-500L, 9950L);
+        assertThat(fees(upgraded, "2027-04", Map.of(old, new Billed(30 * DAY, 2900, 0))))
+                .containsExactly(9950L);
         assertThat(fees(upgraded, "2027-04", Map.of())).containsExactly(1450L, 9950L);
     }
 

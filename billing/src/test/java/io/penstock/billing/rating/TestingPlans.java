@@ -42,9 +42,13 @@ final class TestingPlans {
 
     /** The present phase's use of the plan's one meter. */
     static RatedUsage rate(Timeline timeline, BillingPeriod month, String currency, long raw) {
-        PricedMeter meter = timeline.present().plan().meters().keySet().iterator().next();
+        PricedMeter meter =
+                timeline.present().plan().meters().keySet().iterator().next();
         Usage usage = Usage.only(meter.key(), BigInteger.valueOf(raw));
-        return RatedUsage.of(timeline, timeline.present(), month, currency, window -> usage).stream().filter(rated -> rated.item().meter() == meter).findFirst().orElseThrow();
+        return RatedUsage.of(timeline, timeline.present(), month, currency, window -> usage).stream()
+                .filter(rated -> rated.item().meter() == meter)
+                .findFirst()
+                .orElseThrow();
     }
 
     /** Adds lines to what has been billed, as issuing them would. */

@@ -53,7 +53,8 @@ class SubscriptionTest extends InvoicingTest {
         clock.moveTo(time);
         schedule.round();
         Subscription subscription = transactions.tenant(org.id(), () -> subscriptions.current(org.id()));
-        return subscription.plan().key() + " " + subscription.plan().version() + (subscription.trialing() ? " trial" : "");
+        return subscription.plan().key() + " " + subscription.plan().version()
+                + (subscription.trialing() ? " trial" : "");
     }
 
     private void use(Org org, long generation, Map<String, Long> used) {
@@ -71,7 +72,8 @@ class SubscriptionTest extends InvoicingTest {
         assertThat(free.at("/plan/key").asText()).isEqualTo("free");
         assertThat(free.at("/standing/state").asText()).isEqualTo("active");
         assertThat(Instant.parse(free.get("period_end").asText())).isEqualTo(month.end());
-        assertThat(subscription(newOrg("unlimited")).at("/plan/limits/accounts").asLong()).isEqualTo(-1);
+        assertThat(subscription(newOrg("unlimited")).at("/plan/limits/accounts").asLong())
+                .isEqualTo(-1);
     }
 
     @Test
@@ -108,14 +110,17 @@ class SubscriptionTest extends InvoicingTest {
         assertThat(invoicesOf(org)).isEmpty();
         chooseAt(org, "pro", Instant.parse(preview.get("effective_at").asText()));
 
-        JsonNode invoice = api().get(org.path("/invoices/" + invoicesOf(org).getLast().id())).expect(200);
+        JsonNode invoice = api().get(
+                        org.path("/invoices/" + invoicesOf(org).getLast().id()))
+                .expect(200);
         assertThat(preview.get("kind").asText()).isEqualTo("upgrade");
         assertThat(preview.get("tax").asLong()).isPositive();
         for (String field : List.of("subtotal", "tax", "credits_applied", "total", "currency")) {
             assertThat(preview.get(field)).as(field).isEqualTo(invoice.get(field));
         }
         for (String field : List.of("description", "amount")) {
-            assertThat(preview.get("lines").findValues(field)).isEqualTo(invoice.get("lines").findValues(field));
+            assertThat(preview.get("lines").findValues(field))
+                    .isEqualTo(invoice.get("lines").findValues(field));
         }
     }
 
@@ -133,7 +138,9 @@ class SubscriptionTest extends InvoicingTest {
     void concurrentUpgradesMakeOneInvoice() {
         Org org = customer(null, "US");
 
-        Stream.generate(() -> CompletableFuture.supplyAsync(() -> choose(org, "developer"), task -> Thread.ofVirtual().start(task)))
+        Stream.generate(() -> CompletableFuture.supplyAsync(
+                        () -> choose(org, "developer"),
+                        task -> Thread.ofVirtual().start(task)))
                 .limit(6)
                 .toList()
                 .forEach(answer -> answer.join().expect(200));
@@ -147,13 +154,16 @@ class SubscriptionTest extends InvoicingTest {
 
         assertThat(choose(org, "developer").expect(422).get("detail").asText()).contains("complete billing profile");
         assertThat(preview(org, "developer").get("blockers")).hasSize(1);
-        assertThat(choose(org, "unlimited").expect(422).get("detail").asText()).isEqualTo("plan: one of free, developer, pro");
+        assertThat(choose(org, "unlimited").expect(422).get("detail").asText())
+                .isEqualTo("plan: one of free, developer, pro");
         api().put(org.path("/subscription"), "{}").expect(422);
         api().get(org.path("/subscription/preview")).expect(422);
         completeProfile(org, "US", "USD");
         String etag = subscription(org).get("etag").asText();
-        api().put(org.path("/subscription"), "{\"plan\":\" Developer \"}", "If-Match", etag).expect(200);
-        api().put(org.path("/subscription"), "{\"plan\":\"free\"}", "If-Match", etag).expect(412);
+        api().put(org.path("/subscription"), "{\"plan\":\" Developer \"}", "If-Match", etag)
+                .expect(200);
+        api().put(org.path("/subscription"), "{\"plan\":\"free\"}", "If-Match", etag)
+                .expect(412);
     }
 
     @Test
@@ -177,7 +187,8 @@ class SubscriptionTest extends InvoicingTest {
             chooseAt(org, plan, middle(month));
         }
 
-        assertThat(invoicesOf(org)).map(InvoicingTest::lines)
+        assertThat(invoicesOf(org))
+                .map(InvoicingTest::lines)
                 .containsExactly(List.of("PRORATION 1450"), List.of("PRORATION -1450", "PRORATION 9950"));
         assertThat(planAt(org, month.end().minusSeconds(60))).isEqualTo("pro 1");
         close(month, org);
@@ -189,12 +200,17 @@ class SubscriptionTest extends InvoicingTest {
     void downgradeMustFitWhenAskedForAndWhenItIsDue() {
         Org org = customer("developer", "US");
         use(org, 2, Map.of("accounts", 4L, "streams", -1L, "members", 5L));
-        assertThat(choose(org, "free").expect(409).at("/params/excess").toString()).isEqualTo("""
+        assertThat(choose(org, "free").expect(409).at("/params/excess").toString())
+                .isEqualTo("""
                 [{"limit":"accounts","allowed":3,"used":4},{"limit":"streams","allowed":150,"used":-1}]""");
         assertThat(preview(org, "free").get("feasible").asBoolean()).isFalse();
 
         use(org, 3, Map.of("accounts", 3L));
-        assertThat(Instant.parse(choose(org, "free").expect(200).at("/scheduled/effective_at").asText())).isEqualTo(month.end());
+        assertThat(Instant.parse(choose(org, "free")
+                        .expect(200)
+                        .at("/scheduled/effective_at")
+                        .asText()))
+                .isEqualTo(month.end());
         use(org, 4, Map.of("accounts", 4L));
 
         assertThat(planAt(org, month.end())).isEqualTo("developer 1");
@@ -210,7 +226,8 @@ class SubscriptionTest extends InvoicingTest {
         Org org = customer("developer", "US");
         use(org, 2, Map.of("accounts", 8L));
         String override = "{\"value\":8,\"expires_at\":\"" + day(month, 20) + "\",\"note\":\"Migration\"}";
-        api().put("/staff/tenants/" + org.id() + "/overrides/accounts", override).expect(200);
+        api().put("/staff/tenants/" + org.id() + "/overrides/accounts", override)
+                .expect(200);
 
         assertThat(choose(org, "free").expect(200).at("/scheduled/excess")).isEmpty();
 
@@ -223,7 +240,8 @@ class SubscriptionTest extends InvoicingTest {
         Org org = customer("developer", "US");
         choose(org, "free").expect(200);
 
-        assertThat(choose(org, "developer").expect(200).get("scheduled").isNull()).isTrue();
+        assertThat(choose(org, "developer").expect(200).get("scheduled").isNull())
+                .isTrue();
         assertThat(planAt(org, month.end())).isEqualTo("developer 1");
     }
 
@@ -266,14 +284,17 @@ class SubscriptionTest extends InvoicingTest {
         Org org = customer(plan, "US");
         plans.set(plan, version(1, 10, ""), version(2, 20, ""));
         assertThat(lines(close(month, org))).containsExactly("FLAT 1000", "FLAT 1000");
-        assertThat(subscription(customer(plan, "US")).at("/plan/version").asInt()).isEqualTo(2);
+        assertThat(subscription(customer(plan, "US")).at("/plan/version").asInt())
+                .isEqualTo(2);
 
         BillingPeriod announced = month.next();
         plans.set(plan, version(1, 10, "move_to: 2"), version(2, 20, ""));
         assertThat(planAt(org, day(announced, 15))).isEqualTo(plan + " 1");
 
-        assertThat(mailSubjects(org)).contains("The Test plan changes on " + announced.next().next() + "-01");
-        assertThat(choose(org, plan).expect(200).at("/scheduled/version").asInt()).isEqualTo(2);
+        assertThat(mailSubjects(org))
+                .contains("The Test plan changes on " + announced.next().next() + "-01");
+        assertThat(choose(org, plan).expect(200).at("/scheduled/version").asInt())
+                .isEqualTo(2);
         assertThat(lines(close(announced, org))).containsExactly("FLAT 1000");
         assertThat(lines(close(announced.next(), org))).containsExactly("FLAT 2000");
     }
@@ -289,10 +310,13 @@ class SubscriptionTest extends InvoicingTest {
         Org credited = newOrg();
         grant(credited, 100, null);
         for (Org fixed : List.of(org, credited, newOrg("developer"))) {
-            assertThat(api().put(fixed.path("/billing-profile"), "{\"currency\":\"EUR\"}").status()).isBetween(409, 422);
+            assertThat(api().put(fixed.path("/billing-profile"), "{\"currency\":\"EUR\"}")
+                            .status())
+                    .isBetween(409, 422);
             assertThat(subscription(fixed).at("/plan/currency").asText()).isNotEqualTo("EUR");
         }
-        api().put(org.path("/subscription"), "{\"plan\":\"pro\",\"currency\":\"USD\"}").expect(400);
+        api().put(org.path("/subscription"), "{\"plan\":\"pro\",\"currency\":\"USD\"}")
+                .expect(400);
     }
 
     @Test
@@ -342,8 +366,18 @@ class SubscriptionTest extends InvoicingTest {
         Org org = customer("developer", "US");
         addEgress(org, month.start(), "200");
         DirectoryEntry open = org.entry(2, null, Map.of("members", 12L));
-        directory.put(org.id(), new DirectoryEntry(
-                2, open.name(), open.createdAt(), true, null, open.ownerEmails(), open.used(), List.of(), List.of()));
+        directory.put(
+                org.id(),
+                new DirectoryEntry(
+                        2,
+                        open.name(),
+                        open.createdAt(),
+                        true,
+                        null,
+                        open.ownerEmails(),
+                        open.used(),
+                        List.of(),
+                        List.of()));
 
         choose(org, "developer").expect(409);
         InvoiceView last = close(month, org);
@@ -378,11 +412,18 @@ class SubscriptionTest extends InvoicingTest {
 
         transactions.worker(() -> {
             assertThat(estimates.thisMonth(org.id()).total()).isEqualTo(2900 + 450);
-            assertThat(estimates.withMoreUsage(org.id()).apply(egress("100")).usageTotal()).isEqualTo(1350);
+            assertThat(estimates.withMoreUsage(org.id()).apply(egress("100")).usageTotal())
+                    .isEqualTo(1350);
             assertThat(estimates.thisMonth(free.id()).capReached()).isFalse();
-            return assertThat(estimates.withMoreUsage(free.id()).apply(egress("0.000000001")).capReached()).isTrue();
+            return assertThat(estimates
+                            .withMoreUsage(free.id())
+                            .apply(egress("0.000000001"))
+                            .capReached())
+                    .isTrue();
         });
-        assertThat(api().get(org.path("/usage/estimate?storage_bytes=30000000000")).text()).isEqualTo("""
+        assertThat(api().get(org.path("/usage/estimate?storage_bytes=30000000000"))
+                        .text())
+                .isEqualTo("""
                 {"currency":"USD","gb_months":"30","included_gb_months":"20","amount":200,\
                 "amount_without_allowance":600,"priced":true}""");
         api().get(org.path("/usage/estimate?storage_bytes=-1")).expect(422);

@@ -60,9 +60,12 @@ public abstract class InvoicingTest extends BillingTest {
         plans.withdraw();
         for (Org org : orgs) {
             long due = transactions.tenant(org.id(), () -> invoices.balanceDue(org.id()));
-            long credit = transactions.tenant(org.id(), () -> sql.first(
-                            "select coalesce(sum(remaining), 0) from credit where state = 'GRANTED'", row -> row.getLong(1))
-                    .orElseThrow());
+            long credit = transactions.tenant(
+                    org.id(),
+                    () -> sql.first(
+                                    "select coalesce(sum(remaining), 0) from credit where state = 'GRANTED'",
+                                    row -> row.getLong(1))
+                            .orElseThrow());
             assertThat(balance(org, LedgerAccount.RECEIVABLE)).isEqualTo(due);
             assertThat(balance(org, LedgerAccount.CUSTOMER_CREDIT)).isEqualTo(-credit);
         }
@@ -85,7 +88,9 @@ public abstract class InvoicingTest extends BillingTest {
     }
 
     protected String grant(Org org, long amount, Instant expiresAt) {
-        return transactions.tenant(org.id(), () -> credits.grant(org.id(), amount, "Welcome", expiresAt, "usr_a")).id();
+        return transactions
+                .tenant(org.id(), () -> credits.grant(org.id(), amount, "Welcome", expiresAt, "usr_a"))
+                .id();
     }
 
     protected static Instant day(BillingPeriod period, int day) {
@@ -104,7 +109,8 @@ public abstract class InvoicingTest extends BillingTest {
     }
 
     protected static Usage egress(String gigabytes) {
-        return Usage.only("egress_bytes", new BigDecimal(gigabytes).movePointRight(9).toBigIntegerExact());
+        return Usage.only(
+                "egress_bytes", new BigDecimal(gigabytes).movePointRight(9).toBigIntegerExact());
     }
 
     /** Moves the clock to where the month is due, runs the organisations, and returns the first one's newest invoice. */
@@ -119,9 +125,11 @@ public abstract class InvoicingTest extends BillingTest {
 
     /** Oldest first, with lines. */
     protected List<InvoiceView> invoicesOf(Org org) {
-        return transactions.tenant(org.id(), () -> invoices.list(org.id(), null, 500).data().reversed().stream()
-                .map(invoice -> invoices.view(org.id(), invoice.id()))
-                .toList());
+        return transactions.tenant(
+                org.id(),
+                () -> invoices.list(org.id(), null, 500).data().reversed().stream()
+                        .map(invoice -> invoices.view(org.id(), invoice.id()))
+                        .toList());
     }
 
     protected InvoiceView pay(Org org, InvoiceView invoice, long amount) {
@@ -130,7 +138,9 @@ public abstract class InvoicingTest extends BillingTest {
 
     /** Each line as its kind and amount, such as {@code FLAT 2900}. */
     protected static List<String> lines(InvoiceView invoice) {
-        return invoice.lines().stream().map(line -> line.kind() + " " + line.amount()).toList();
+        return invoice.lines().stream()
+                .map(line -> line.kind() + " " + line.amount())
+                .toList();
     }
 
     protected TestingControlPlane.Answer choose(Org org, String plan) {
