@@ -1,5 +1,6 @@
 package io.penstock.billing.cycle;
 
+import io.agroal.api.AgroalDataSource;
 import io.penstock.billing.invoice.InvoiceIssued;
 import io.penstock.billing.store.Sql;
 import io.penstock.billing.testing.Database;
@@ -10,6 +11,8 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import java.util.StringJoiner;
 
@@ -48,12 +51,14 @@ class TestingCrashes {
             """;
 
     private final Sql sql;
+    private final AgroalDataSource pool;
     private Random random;
     private int leftAfterCommit;
     private int backend;
 
-    TestingCrashes(Sql sql) {
+    TestingCrashes(Sql sql, AgroalDataSource pool) {
         this.sql = sql;
+        this.pool = pool;
     }
 
     void arm(Random source, int beforeCommit, int afterCommit) throws SQLException {
@@ -77,6 +82,31 @@ class TestingCrashes {
             return count.getLong(1);
         } finally {
             execute("drop schema crash cascade");
+            dropDeadConnections();
+        }
+    }
+
+    /** The pool drops a dead connection only when using it fails, which must not happen in a later test. */
+    private void dropDeadConnections() throws SQLException {
+        int size = pool.getConfiguration().connectionPoolConfiguration().maxSize();
+        List<Connection> held = new ArrayList<>();
+        try {
+            for (int tries = 0; held.size() < size && tries < 4 * size; tries++) {
+                Connection connection = pool.getConnection();
+                try (Statement statement = connection.createStatement()) {
+                    statement.execute("select 1");
+                    held.add(connection);
+                } catch (SQLException dead) {
+                    connection.close();
+                }
+            }
+        } finally {
+            for (Connection connection : held) {
+                connection.close();
+            }
+        }
+        if (held.size() < size) {
+            throw new IllegalStateException("The pool keeps handing out dead connections");
         }
     }
 
@@ -93,7 +123,7 @@ class TestingCrashes {
     void committed(@Observes(during = TransactionPhase.AFTER_SUCCESS) InvoiceIssued event) throws SQLException {
         if (leftAfterCommit > 0 && random.nextBoolean()) {
             leftAfterCommit--;
-            execute("select pg_terminate_backend(" + backend + ")");
+            execute("select pg_terminate_backend(" + backend + ", 10000)");
         }
     }
 
