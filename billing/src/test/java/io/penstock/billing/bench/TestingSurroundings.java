@@ -21,7 +21,7 @@ final class TestingSurroundings implements AutoCloseable {
     private final ServerSocket smtp;
 
     TestingSurroundings() throws IOException, GeneralSecurityException {
-        InetAddress loopback = InetAddress.getByName("127.0.0.1");
+        InetAddress loopback = InetAddress.ofLiteral("127.0.0.1");
         String seed = new String(NKey.createUser(null).getSeed());
         accountService = HttpServer.create(new InetSocketAddress(loopback, 0), 0);
         accountService.createContext("/internal/v1/metering-credential", exchange -> {
