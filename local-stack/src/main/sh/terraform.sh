@@ -13,11 +13,6 @@ PENSTOCK_ENDPOINT, PENSTOCK_TOKEN and PENSTOCK_ORG of the running stack, unless 
 EOF
 }
 
-need_go() {
-  GO=$(command -v go || ls /usr/local/go/bin/go /usr/lib/go*/bin/go 2>/dev/null | head -n 1) ||
-    die "Go is needed to build the Terraform provider. Install Go 1.25 or newer."
-}
-
 build_provider() {
   need_go
   newer "$PROVIDER_DIR/terraform-provider-penstock" terraform || return 0

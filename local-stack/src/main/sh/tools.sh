@@ -10,6 +10,11 @@ TERRAFORM_NEW=0.15.3
 TOOLS=$CACHE/tools
 TOOL_BIN=$TOOLS/bin
 
+need_go() {
+  GO=$(command -v go || ls /usr/local/go/bin/go /usr/lib/go*/bin/go 2>/dev/null | head -n 1) ||
+    die "Go is needed to build the Terraform provider and the tools of the tests. Install Go 1.25 or newer."
+}
+
 # The reference server and the CLI, at the versions the tests compare with.
 install_go_tools() {
   mkdir -p "$TOOL_BIN"
