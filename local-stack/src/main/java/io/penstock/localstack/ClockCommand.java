@@ -55,6 +55,7 @@ final class ClockCommand implements Callable<Integer> {
                 .sign(new Statement("local-stack", "clock", "-"), method, PATH, body.getBytes(UTF_8), Instant.now());
         HttpRequest request = HttpRequest.newBuilder(URI.create(stack.billingUrl() + PATH))
                 .timeout(Duration.ofSeconds(30))
+                .header("Content-Type", "application/json")
                 .header(StatementSigner.HEADER, statement)
                 .method(method, HttpRequest.BodyPublishers.ofString(body))
                 .build();
