@@ -41,6 +41,7 @@ let org: string;
 let month: Date;
 let nextMonth: Date;
 let share: Share;
+let refusalBytes: number;
 let storing: { begun: number; done: number; bytes: number };
 
 const get = <T>(path: string) => payer.call<T>('GET', `/orgs/${org}${path}`);
@@ -103,8 +104,12 @@ test.afterAll(async () => {
 test('a free tenant cannot lift its limits or reach the staff area', async () => {
   const lift = payer.call('PATCH', `/accounts/${payer.account}`, { limits: { jetstream: { storage_bytes: -1 } } });
   await expect(lift).rejects.toThrow(/plan_limit_exceeded/);
-  const reserve = await payer.nats('stream', 'add', 'BIG', '--subjects=big', '--max-bytes=4GB', '--defaults');
-  expect(reserve.output).toMatch(/insufficient storage resources|resource limits exceeded/);
+  const client = await payer.connect();
+  const big = JSON.stringify({ name: 'BIG', max_bytes: 4 * 2 ** 30, num_replicas: 3 });
+  const refusal = await client.request('$JS.API.STREAM.CREATE.BIG', big, { timeout: 30_000 });
+  await client.close();
+  expect(refusal.string()).toContain('insufficient storage resources');
+  refusalBytes = refusal.data.length;
   await expect(payer.call('GET', '/staff/tenants')).rejects.toThrow(/permission_denied/);
 });
 
@@ -116,12 +121,14 @@ test('an upgrade to a plan that the operator has just added is charged pro rata'
     country: 'pl',
   });
   await expect.poll(async () => JSON.stringify(await payer.call('GET', '/plans'))).toContain('"metered"');
+  // The hour of a plan change is split between both plans, so the test keeps it free of traffic.
+  await expect.poll(() => used('egress_bytes')).toBe(refusalBytes);
+  clock('--advance', '1h');
   await payer.call('PUT', `/orgs/${org}/subscription`, { plan: 'metered' });
 
   const [first] = await invoices();
   share = shareOfMonth(new Date(first?.period_start ?? ''));
   expect(first?.total).toBe(proratedFeeCents(share));
-  // The hour of a plan change is split between both plans, so the traffic goes into the next one.
   clock('--advance', '1h');
 });
 
@@ -143,10 +150,10 @@ test('egress through three nodes is billed as delivered, and the console is free
   } finally {
     for (const one of subscribers) one.stop();
   }
-  await expect.poll(() => used('egress_bytes')).toBe(9000 * MESSAGE_BYTES);
+  await expect.poll(() => used('egress_bytes')).toBe(9000 * MESSAGE_BYTES + refusalBytes);
 });
 
-test('with a node and billing killed, no more is billed than was delivered, and the rest is not lost', async () => {
+test('with a node and billing killed, no more is billed than was delivered, and the rest is not lost', async ({ browser }) => {
   const before = await used('egress_bytes');
   const [a, b, c] = nodeAddresses();
   const subscribers = await Promise.all([a, b, c].map((one) => subscribe(one, payer.creds, 'killed')));
@@ -161,7 +168,10 @@ test('with a node and billing killed, no more is billed than was delivered, and 
     await expect.poll(() => received().slice(0, 2)).toEqual([4000, 4000]);
 
     await expect(get('/invoices')).rejects.toThrow(/unavailable/);
-    await payer.call('PATCH', `/accounts/${payer.account}/streams/KEPT`, { description: 'billing is down' });
+    await payer.call('POST', `/accounts/${payer.account}/streams/KEPT/consumers`, { name: 'meanwhile' });
+    const newcomer = await tenant(browser, 'newcomer');
+    await newcomer.must('pub', 'hello', 'billing is down');
+    await newcomer.context.close();
     up();
     await expect.poll(() => used('egress_bytes')).toBeGreaterThanOrEqual(before + 8000 * MESSAGE_BYTES);
     const delivered = received().reduce((sum, count) => sum + count) * MESSAGE_BYTES;
@@ -187,7 +197,7 @@ test('the invoice of the month matches an independent model to the cent', async 
 
   const egress = await hours('egress_bytes');
   const byteSeconds = await hours('storage_byte_seconds');
-  expect(Number(egress)).toBe(await used('egress_bytes'));
+  expect(Number(egress)).toBe((await used('egress_bytes')) - refusalBytes);
   // The kill may cost a few seconds of storage; a count of one or two replicas would fall below this.
   const replicaSeconds = Number(byteSeconds) / storing.bytes;
   expect(replicaSeconds).toBeGreaterThan((3 * (beforeMove - storing.done - 20_000)) / 1000);
@@ -201,7 +211,7 @@ test('the invoice of the month matches an independent model to the cent', async 
   await open(`/billing/invoices/${invoice.id}`);
   await expect(payer.page.getByText('=Młyn <b>& Syn</b>')).toBeVisible();
   const download = payer.page.waitForEvent('download');
-  await payer.page.getByRole('link', { name: /PDF/ }).click();
+  await payer.page.getByRole('button', { name: 'Download PDF' }).click();
   expect(readFileSync(await (await download).path(), 'latin1')).toMatch(/^%PDF-/);
 });
 
@@ -260,7 +270,7 @@ test('a budget stops publishing, tells the reason, and can be lifted', async () 
     const refusal = async () => (await payer.nats('pub', 'any', 'text')).output;
     await expect.poll(refusal, TWO_MINUTES).toContain('budget_exceeded');
     console.log(`the budget was enforced ${Date.now() - sent} ms after the traffic`);
-    await mailTo(payer.who.email, /Hard stop/);
+    await mailTo(payer.who.email, /is spent, before tax\. From now on/);
 
     await payer.call('POST', `/orgs/${org}/budgets/${budget.id}/actions/lift`, {});
     await expect.poll(refusal, TWO_MINUTES).not.toContain('budget_exceeded');
