@@ -61,7 +61,10 @@ public class Entitlements implements Entitled {
         this.budgets = budgets;
     }
 
-    @Scheduled(every = "1s", concurrentExecution = Scheduled.ConcurrentExecution.SKIP)
+    @Scheduled(
+            every = "1s",
+            concurrentExecution = Scheduled.ConcurrentExecution.SKIP,
+            skipExecutionIf = Scheduled.ApplicationNotRunning.class)
     public void round() {
         due.each("entitlement", "org_id", clock::now, row -> row.getString("org_id"), this::refresh);
     }

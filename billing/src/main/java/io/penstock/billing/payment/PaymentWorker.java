@@ -60,7 +60,10 @@ public class PaymentWorker {
     }
 
     /** Learns the outcome of what has been started. It has its own schedule, so a month's charges do not delay it. */
-    @Scheduled(every = "2s", concurrentExecution = Scheduled.ConcurrentExecution.SKIP)
+    @Scheduled(
+            every = "2s",
+            concurrentExecution = Scheduled.ConcurrentExecution.SKIP,
+            skipExecutionIf = Scheduled.ApplicationNotRunning.class)
     void follow() {
         if (providers.hasCards()) {
             due.each(
@@ -98,7 +101,10 @@ public class PaymentWorker {
         }
     }
 
-    @Scheduled(every = "2s", concurrentExecution = Scheduled.ConcurrentExecution.SKIP)
+    @Scheduled(
+            every = "2s",
+            concurrentExecution = Scheduled.ConcurrentExecution.SKIP,
+            skipExecutionIf = Scheduled.ApplicationNotRunning.class)
     void collect() {
         if (providers.hasCards()) {
             each("card_collection", "invoice_id", payments::collect);

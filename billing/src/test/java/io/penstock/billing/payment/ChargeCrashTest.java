@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Test;
 class ChargeCrashTest extends PayingTest {
     private static final int KILLS = 100;
     private static final int MAX_RECOVERY_ROUNDS = 5;
+    private static final List<Fault> FAULTS = List.of(Fault.values());
 
     @Inject
     Payments payments;
@@ -55,8 +56,8 @@ class ChargeCrashTest extends PayingTest {
             amounts.add(amount);
             String invoice = issue(org, amount);
             if (random.nextBoolean()) {
-                stripe.faults(request ->
-                        random.nextInt(3) > 0 ? Fault.NONE : Fault.values()[random.nextInt(Fault.values().length)]);
+                stripe.faults(
+                        request -> random.nextInt(3) > 0 ? Fault.NONE : FAULTS.get(random.nextInt(FAULTS.size())));
             }
             kills += crashes.kill(random.nextInt(points), worker::collect) ? 1 : 0;
 
@@ -88,7 +89,7 @@ class ChargeCrashTest extends PayingTest {
         List<Long> applied = new ArrayList<>();
         boolean killed = true;
         for (int point = 0; killed; point++) {
-            long amount = 1000 + point;
+            long amount = 1000L + point;
             List<String> invoice = new ArrayList<>();
             killed = crashes.kill(point, () -> {
                 var paid = (UpfrontCharge.Paid) payments.chargeUpfront(org.id(), amount, "Upgrade");
