@@ -117,6 +117,15 @@ abstract class NodeChecks {
     }
 
     @Test
+    void theNodesCapacityCanBeRead() {
+        var figures = controlPlane.get("/nodes").body().at("/nodes/0");
+        assertThat(figures.path("name").asText()).isEqualTo("n1");
+        assertThat(figures.path("storage_bytes").asLong()).isPositive();
+        assertThat(figures.path("memory_bytes").asLong()).isPositive();
+        assertThat(figures.path("connections").asLong()).isPositive();
+    }
+
+    @Test
     void theLedgerShowsWhoConnected() throws Exception {
         createAccountWithWorkers();
         Answer issued = issue("worker", "w1");

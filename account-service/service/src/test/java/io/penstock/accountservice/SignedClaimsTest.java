@@ -64,6 +64,19 @@ class SignedClaimsTest {
                 .containsExactlyInAnyOrder("penstock-management", "penstock-management-tenant");
     }
 
+    @Test
+    void aRestrictionIsSignedWithZeroConnections() {
+        Map<String, Object> wish = Wishes.account(1, "acme", "active");
+        List<String> tags = List.of("penstock-restriction:stop_all:payment_overdue", "penstock.pooled_limits");
+        wish.put("tags", tags);
+        wish.put("limits", Map.of("connections", 0, "leaf_nodes", 0));
+
+        assertThat(controlPlane.put("/accounts/" + account, wish).status()).isEqualTo(201);
+
+        assertThat(claims().tags()).isEqualTo(tags);
+        assertThat(claims().limits().connections()).isZero();
+    }
+
     private Answer put(long generation, String... exports) {
         Map<String, Object> wish = Wishes.account(generation, "acme", "active");
         wish.put(

@@ -50,6 +50,17 @@ final class TestingIdentities {
         Files.write(credentials(name), CredentialsFile.write(sign(claims, of), user.seed()));
     }
 
+    /** Makes another account and writes {@code <name>.creds}; returns its public key. */
+    String addAccount(String name) throws IOException {
+        NKeyPair added = pair(KeyType.ACCOUNT);
+        user(name, added);
+        return added.publicKey();
+    }
+
+    String signed(AccountClaims claims) {
+        return sign(claims, operator);
+    }
+
     Path credentials(String name) {
         return directory.resolve(name + ".creds");
     }
@@ -60,8 +71,10 @@ final class TestingIdentities {
 
     /** The JWT of the account with JetStream, which no node knows until it is pushed. */
     String accountJwt(String... tags) {
-        AccountLimits limits =
-                AccountLimits.UNLIMITED.withJetStream(new JetStreamClaimLimits(-1, -1, -1, -1, -1, -1, -1, false));
+        return accountJwt(AccountLimits.UNLIMITED.withJetStream(new JetStreamClaimLimits(-1, -1, -1, -1, -1, -1, -1, false)), tags);
+    }
+
+    String accountJwt(AccountLimits limits, String... tags) {
         return sign(
                 AccountClaims.builder(account.publicKey(), "A")
                         .limits(limits)

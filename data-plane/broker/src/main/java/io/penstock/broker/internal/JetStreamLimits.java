@@ -91,7 +91,8 @@ public record JetStreamLimits(
         return with(minReplicas, managed, newPooled, newRestriction);
     }
 
-    private JetStreamLimits with(int newMinReplicas, boolean newManaged, boolean newPooled, Restriction newRestriction) {
+    private JetStreamLimits with(
+            int newMinReplicas, boolean newManaged, boolean newPooled, Restriction newRestriction) {
         return new JetStreamLimits(
                 memoryBytes,
                 storageBytes,

@@ -10,6 +10,7 @@ import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.Management;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.metering.MeterReading;
 import io.penstock.broker.resolver.ResolverConfig;
 import io.penstock.broker.testing.TestingBroker;
@@ -143,6 +144,26 @@ class ManagementConnectionTest {
 
         MeterReading reading = in(one).metered();
         assertThat(reading).isEqualTo(new MeterReading(1, 3, 2, 10, reading.connectionMillis(), 1));
+    }
+
+    @Test
+    void outlastsASuspensionOfTheTenant() throws Exception {
+        TestingWire early = admitted(management(one));
+        TestingWire tenant = admitted(tenant(one));
+        TestingWire neighbour = admitted(partner(one));
+
+        in(one).restrict(new Restriction(Restriction.Level.STOP_ALL, "abuse"));
+
+        assertThat(tenant.next()).isEqualTo("-ERR 'Permissions Violation: Account Suspended: abuse'");
+        assertThat(tenant.isClosed()).isTrue();
+        assertThat(tenant(one).next()).isEqualTo("-ERR 'Account Suspended: abuse'");
+        for (TestingWire unaffected : List.of(early, admitted(management(one)), neighbour)) {
+            unaffected.send("SUB own 1");
+            unaffected.publish("own", "reply", "heard");
+            assertThat(unaffected.message().payload()).isEqualTo("heard");
+            unaffected.send("UNSUB 1");
+            unaffected.flush();
+        }
     }
 
     @Test

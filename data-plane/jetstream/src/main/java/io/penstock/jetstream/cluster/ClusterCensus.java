@@ -27,7 +27,7 @@ final class ClusterCensus implements Census {
     private static final String QUESTION = "quota";
 
     /** A node that takes longer counts as offline. */
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private static final long CATCH_UP_NANOS = 5_000_000L;
     private static final int MAX_CATCH_UPS = 200;

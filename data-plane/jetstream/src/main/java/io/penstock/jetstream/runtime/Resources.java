@@ -140,6 +140,11 @@ public final class Resources {
         StreamConfig config = stream.machine().config();
         boolean memory = config.storage() == StorageType.MEMORY;
         JetStreamLimits limits = limits(stream.account(), config.numReplicas());
+        JetStreamLimits all = stream.account().limits();
+        if (limits == null && all != null && all.pooled()) {
+            // The stream's tier was taken away, and with it its part of the pool.
+            return JsError.NO_LIMITS.of();
+        }
         long accountMax = limits == null ? -1 : memory ? limits.memoryBytes() : limits.storageBytes();
         Host host = stream.account().host();
         // A memory stream with replicas is memory to its account, and files to the node.
