@@ -54,13 +54,15 @@ class PooledLimitsTest {
             String placement = replicas == 1 ? ",\"placement\":{\"tags\":[\"node:n" + (i + 1) + "\"]}" : "";
             create(STREAMS.get(i), replicas, "\"storage\":\"" + storage + "\"" + placement);
             if (replicas > 1) {
-                String group = cluster.info(STREAMS.get(i)).at("/cluster/raft_group").asText();
+                String group =
+                        cluster.info(STREAMS.get(i)).at("/cluster/raft_group").asText();
                 String node = "n" + (i + 1);
                 cluster.nodes.runUntil(() -> cluster.nodes.moveLeader(group, node), 20 * SECOND);
             }
         }
         cluster.nodes.run(2 * SECOND);
-        assertThat(STREAMS.stream().map(s -> cluster.info(s).at("/cluster/leader").asText()))
+        assertThat(STREAMS.stream()
+                        .map(s -> cluster.info(s).at("/cluster/leader").asText()))
                 .doesNotHaveDuplicates();
     }
 
@@ -78,7 +80,8 @@ class PooledLimitsTest {
     }
 
     private void write(String stream, int size) {
-        assertThat(error(cluster.publish(stream + ".x", "x".repeat(size), stream + size))).isZero();
+        assertThat(error(cluster.publish(stream + ".x", "x".repeat(size), stream + size)))
+                .isZero();
     }
 
     @ParameterizedTest
@@ -130,8 +133,10 @@ class PooledLimitsTest {
 
         assertThat(error(cluster.create("B", 1, "\"max_bytes\":" + (left + 1)))).isEqualTo(10047);
         create("B", 1, "\"max_bytes\":" + (left - 1));
-        assertThat(error(cluster.update("B", 1, "B.>", "\"max_bytes\":" + (left + 1)))).isEqualTo(10047);
-        assertThat(error(cluster.update("B", 1, "B.>", "\"max_bytes\":" + left))).isZero();
+        assertThat(error(cluster.update("B", 1, "B.>", "\"max_bytes\":" + (left + 1))))
+                .isEqualTo(10047);
+        assertThat(error(cluster.update("B", 1, "B.>", "\"max_bytes\":" + left)))
+                .isZero();
         assertThat(cluster.store("A.x")).isEqualTo(10002);
 
         cluster.api("STREAM.DELETE.B", "");
@@ -190,11 +195,16 @@ class PooledLimitsTest {
             for (String stream : STREAMS) {
                 // Direct consumers take no place under a stream's own limit.
                 String config = i % 2 == 0 ? "{}" : "{\"direct\":true,\"deliver_subject\":\"d\"}";
-                send("$JS.API.CONSUMER.CREATE." + stream, "{\"stream_name\":\"" + stream + "\",\"config\":" + config + "}");
+                send(
+                        "$JS.API.CONSUMER.CREATE." + stream,
+                        "{\"stream_name\":\"" + stream + "\",\"config\":" + config + "}");
             }
         }
 
-        assertThat(awaitErrors(24)).containsOnly(0, 10026).filteredOn(code -> code == 0).hasSize(10);
+        assertThat(awaitErrors(24))
+                .containsOnly(0, 10026)
+                .filteredOn(code -> code == 0)
+                .hasSize(10);
     }
 
     @Test
@@ -204,7 +214,8 @@ class PooledLimitsTest {
         assertThat(error(cluster.createConsumer("A", "c", ""))).isZero();
 
         assertThat(error(cluster.createConsumer("B", "c", ""))).isEqualTo(10026);
-        assertThat(error(cluster.createConsumer("A", "c", "\"description\":\"changed\""))).isZero();
+        assertThat(error(cluster.createConsumer("A", "c", "\"description\":\"changed\"")))
+                .isZero();
         cluster.api("CONSUMER.DELETE.A.c", "");
         assertThat(error(cluster.createConsumer("B", "c", ""))).isZero();
     }
@@ -217,7 +228,10 @@ class PooledLimitsTest {
             send("$JS.API.STREAM.CREATE.S" + i, "{\"name\":\"S" + i + "\",\"max_bytes\":100}");
         }
 
-        assertThat(awaitErrors(10)).containsOnly(0, 10027).filteredOn(code -> code == 0).hasSize(4);
+        assertThat(awaitErrors(10))
+                .containsOnly(0, 10027)
+                .filteredOn(code -> code == 0)
+                .hasSize(4);
     }
 
     @Test
@@ -278,7 +292,8 @@ class PooledLimitsTest {
 
         assertThat(error(node.publish("A", "x".repeat(300)))).isZero();
         assertThat(error(node.createConsumer("A", "c", ""))).isZero();
-        assertThat(error(node.createStream("HUGE", "\"max_bytes\":" + Long.MAX_VALUE))).isEqualTo(10047);
+        assertThat(error(node.createStream("HUGE", "\"max_bytes\":" + Long.MAX_VALUE)))
+                .isEqualTo(10047);
         assertThat(error(node.publish("A", "x".repeat(100)))).isEqualTo(10002);
         assertThat(error(node.createConsumer("R", "c", ""))).isEqualTo(10026);
         node.loop.advance(SECOND);

@@ -76,7 +76,8 @@ class RestrictedAccountTest {
         assertRestricted(resize(-1));
         assertThat(error(resize(5_000))).isZero();
         assertThat(error(node.createStream("S", "\"max_bytes\":5000"))).isZero();
-        assertThat(error(node.createConsumer("S", "c", "\"ack_policy\":\"explicit\""))).isZero();
+        assertThat(error(node.createConsumer("S", "c", "\"ack_policy\":\"explicit\"")))
+                .isZero();
         assertThat(node.request(NEXT, "1").payload()).isEqualTo("one");
         assertThat(error(node.api("STREAM.MSG.DELETE.S", "{\"seq\":1}"))).isZero();
         assertThat(node.api("STREAM.PURGE.S", "").path("purged").asInt()).isOne();
@@ -95,10 +96,12 @@ class RestrictedAccountTest {
         assertRestricted(node.publish("$KV.b.k", "with data", "KV-Operation", "DEL"));
         assertRestricted(node.publish("$KV.b.absent", "", "KV-Operation", "DEL"));
         assertThat(error(node.publish("$KV.b.k", "", "KV-Operation", "DEL"))).isZero();
-        assertThat(error(node.publish("$KV.b.k", "", "KV-Operation", "PURGE", "Nats-Rollup", "sub"))).isZero();
+        assertThat(error(node.publish("$KV.b.k", "", "KV-Operation", "PURGE", "Nats-Rollup", "sub")))
+                .isZero();
 
         assertRestricted(node.publish("$O.b.M.o", "{\"name\":\"p\"}", "Nats-Rollup", "sub"));
-        assertThat(error(node.publish("$O.b.M.o", "{\"name\":\"o\",\"deleted\":true}", "Nats-Rollup", "sub"))).isZero();
+        assertThat(error(node.publish("$O.b.M.o", "{\"name\":\"o\",\"deleted\":true}", "Nats-Rollup", "sub")))
+                .isZero();
         assertRestricted(node.publish("$O.b.M.o", "{\"name\":\"longer\",\"deleted\":true}", "Nats-Rollup", "sub"));
     }
 
@@ -148,7 +151,8 @@ class RestrictedAccountTest {
         node.loop.advance(100 * SECOND);
         assertThat(node.request("$JS.API.CONSUMER.MSG.NEXT.S.p", "1")).isNull();
         assertThat(pushed.messages).hasSize(2);
-        assertThat(node.api("CONSUMER.INFO.S.c", "").path("num_ack_pending").asInt()).isEqualTo(2);
+        assertThat(node.api("CONSUMER.INFO.S.c", "").path("num_ack_pending").asInt())
+                .isEqualTo(2);
 
         restrict("none");
         node.loop.advance(SECOND / 2);

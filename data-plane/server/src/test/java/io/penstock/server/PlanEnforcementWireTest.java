@@ -46,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PlanEnforcementWireTest {
     private static final String POOLED = "penstock.pooled_limits";
     private static final Duration ANSWER = Duration.ofSeconds(30);
-    
+
     /** jnats may wait this long after a refusal. */
     private static final Duration HANDSHAKE = Duration.ofSeconds(3);
 
@@ -92,7 +92,11 @@ class PlanEnforcementWireTest {
     }
 
     private static void await(String what, ThrowingRunnable assertion) {
-        Awaitility.await(what).pollInSameThread().atMost(TestingNodes.PATIENCE).ignoreExceptions().untilAsserted(assertion);
+        Awaitility.await(what)
+                .pollInSameThread()
+                .atMost(TestingNodes.PATIENCE)
+                .ignoreExceptions()
+                .untilAsserted(assertion);
     }
 
     private static void push(long connections, long bytes, long consumers, String... tags) {
@@ -106,7 +110,8 @@ class PlanEnforcementWireTest {
         await("the claims are pushed", () -> {
             String answers = nodes.system(0, "request", "$SYS.REQ.CLAIMS.UPDATE", jwt, "--raw", "--replies=3")
                     .text();
-            assertThat(answers.lines().filter(line -> line.contains("\"code\":200"))).hasSize(3);
+            assertThat(answers.lines().filter(line -> line.contains("\"code\":200")))
+                    .hasSize(3);
         });
     }
 
@@ -178,7 +183,9 @@ class PlanEnforcementWireTest {
         JsonNode state = api(client, "STREAM.INFO." + stream, "").get("state");
         all.add(state.toString());
         for (int sequence = 1; sequence <= state.get("last_seq").asInt(); sequence++) {
-            all.add(api(client, "STREAM.MSG.GET." + stream, "{\"seq\":" + sequence + "}").get("message").toString());
+            all.add(api(client, "STREAM.MSG.GET." + stream, "{\"seq\":" + sequence + "}")
+                    .get("message")
+                    .toString());
         }
         JsonNode consumer = api(client, "CONSUMER.INFO." + stream + ".c", "");
         for (String field : List.of(
@@ -208,7 +215,8 @@ class PlanEnforcementWireTest {
                 "CONSUMER.CREATE." + stream + ".c",
                 "{\"stream_name\":\"" + stream + "\",\"config\":{\"durable_name\":\"c\",\"ack_policy\":\"explicit\"}}");
         for (int i = 0; i < 20; i++) {
-            assertThat(client.request(stream, ("message " + i).getBytes(UTF_8), ANSWER)).isNotNull();
+            assertThat(client.request(stream, ("message " + i).getBytes(UTF_8), ANSWER))
+                    .isNotNull();
         }
         for (int i = 0; i < 8; i++) {
             Message message = pull(client, stream);
@@ -246,8 +254,10 @@ class PlanEnforcementWireTest {
             push(-1, -1, -1);
 
             awaitHeard(client, heard, "after");
-            await("all is as before", () -> assertThat(List.of(contents(client, "R3"), contents(client, "R1")))
-                    .isEqualTo(before));
+            await(
+                    "all is as before",
+                    () -> assertThat(List.of(contents(client, "R3"), contents(client, "R1")))
+                            .isEqualTo(before));
         } finally {
             subscriber.destroyForcibly();
         }
@@ -262,7 +272,8 @@ class PlanEnforcementWireTest {
 
     @Test
     void blockGrowthRefusesWritesAndLetsKeysAndObjectsBeDeleted() throws Exception {
-        String file = Files.writeString(directory.resolve("object.txt"), "content").toString();
+        String file =
+                Files.writeString(directory.resolve("object.txt"), "content").toString();
         String backup = directory.resolve("blocked").toString();
         run(0, "kv", "add", "K", "--replicas=3");
         run(0, "kv", "put", "K", "key", "value");
@@ -288,22 +299,29 @@ class PlanEnforcementWireTest {
     @Test
     void anotherAccountCannotWriteThroughAnImport() throws Exception {
         create(connect(0), "IN", "\"num_replicas\":3");
-        AccountClaims.Builder exporter = AccountClaims.builder(identities.account(), "A")
-                .limits(AccountLimits.UNLIMITED.withJetStream(new JetStreamClaimLimits(-1, -1, -1, -1, -1, -1, -1, false)))
+        var exporter = AccountClaims.builder(identities.account(), "A")
+                .limits(AccountLimits.UNLIMITED.withJetStream(
+                        new JetStreamClaimLimits(-1, -1, -1, -1, -1, -1, -1, false)))
                 .exports(List.of(Export.of("in", "IN", ShareKind.SERVICE)));
         push(identities.signed(exporter.build()));
         push(identities.signed(AccountClaims.builder(identities.addAccount("b"), "B")
                 .imports(List.of(Import.of("in", "IN", identities.account(), ShareKind.SERVICE)))
                 .build()));
-        Options.Builder asNeighbour = options(1).authHandler(Nats.credentials(identities.credentials("b").toString()));
+        Options.Builder asNeighbour = options(1)
+                .authHandler(Nats.credentials(identities.credentials("b").toString()));
         Connection neighbour = connect(asNeighbour);
-        await("a write is stored", () -> assertThat(neighbour.request("IN", null, HANDSHAKE).getData())
+        await(
+                "a write is stored",
+                () -> assertThat(neighbour.request("IN", null, HANDSHAKE).getData())
+                        .asString(UTF_8)
+                        .doesNotContain("error"));
+
+        push(identities.signed(
+                exporter.tags(List.of("penstock-restriction:stop_all:legal")).build()));
+
+        assertThat(neighbour.request("IN", null, ANSWER).getData())
                 .asString(UTF_8)
-                .doesNotContain("error"));
-
-        push(identities.signed(exporter.tags(List.of("penstock-restriction:stop_all:legal")).build()));
-
-        assertThat(neighbour.request("IN", null, ANSWER).getData()).asString(UTF_8).contains("10002");
+                .contains("10002");
         assertThat(neighbour.getStatistics().getReconnects()).isZero();
     }
 
@@ -313,14 +331,16 @@ class PlanEnforcementWireTest {
         create(client, "S", "\"num_replicas\":3");
         consumeSome(client, "S");
         var subscription = client.subscribe("core");
-        var jetStream = client.jetStream(JetStreamOptions.builder().requestTimeout(ANSWER).build());
+        var jetStream = client.jetStream(
+                JetStreamOptions.builder().requestTimeout(ANSWER).build());
 
         push(-1, -1, -1, "penstock-restriction:stop_publish:allowance_used");
 
         String reason = "stop_publish is in force: allowance_used";
         client.publish("core", "refused".getBytes(UTF_8));
-        await("the client is told", () -> assertThat(errors)
-                .contains("Permissions Violation for Publish to \"core\": " + reason));
+        await(
+                "the client is told",
+                () -> assertThat(errors).contains("Permissions Violation for Publish to \"core\": " + reason));
         assertThatThrownBy(() -> jetStream.publish("S", new byte[1])).hasMessageContainingAll(reason, "10002");
         assertThat(nodes.user(0, "publish", "core", "refused").text()).contains(reason);
         Message next = pull(client, "S");
@@ -343,7 +363,8 @@ class PlanEnforcementWireTest {
         }
 
         List<CompletableFuture<PublishAck>> acks = new ArrayList<>();
-        JetStreamOptions patient = JetStreamOptions.builder().requestTimeout(ANSWER).build();
+        JetStreamOptions patient =
+                JetStreamOptions.builder().requestTimeout(ANSWER).build();
         for (int i = 0; i < 3000; i++) {
             acks.add(clients.get(i % 3).jetStream(patient).publishAsync("S" + i % 3, new byte[1000]));
         }
@@ -353,9 +374,17 @@ class PlanEnforcementWireTest {
 
         long stored = api(clients.getFirst(), "INFO", "").path("storage").asLong();
         assertThat(stored + 300_000).isBetween(limit * 8 / 10, limit);
-        for (int node = 0; node < 3; node++) {
-            assertThat(nodes.node(node).json("jsz").path("reserved_storage").asLong()).isEqualTo(100_000);
-        }
+        await("every node reports its capacity and its replica's reservation", () -> {
+            String answers = nodes.system(0, "request", "$SYS.REQ.SERVER.PING.STATSZ", "{}", "--raw", "--replies=3")
+                    .text();
+            List<JsonNode> all =
+                    JSON.readerFor(JsonNode.class).<JsonNode>readValues(answers).readAll();
+            assertThat(all).hasSize(3).allSatisfy(answer -> {
+                JsonNode figures = answer.at("/statsz/jetstream");
+                assertThat(figures.at("/config/max_storage").asLong()).isPositive();
+                assertThat(figures.at("/stats/reserved_storage").asLong()).isEqualTo(100_000);
+            });
+        });
     }
 
     @Test
@@ -393,9 +422,11 @@ class PlanEnforcementWireTest {
             }
         }
 
-        await("the excess is closed", () -> assertThat(connections)
-                .filteredOn(connection -> connection.getStatus() == Connection.Status.CONNECTED)
-                .hasSizeBetween(1, 4));
+        await(
+                "the excess is closed",
+                () -> assertThat(connections)
+                        .filteredOn(connection -> connection.getStatus() == Connection.Status.CONNECTED)
+                        .hasSizeBetween(1, 4));
         assertThat(errors).contains("maximum account active connections exceeded");
     }
 }

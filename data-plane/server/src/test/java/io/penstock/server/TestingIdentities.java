@@ -71,7 +71,9 @@ final class TestingIdentities {
 
     /** The JWT of the account with JetStream, which no node knows until it is pushed. */
     String accountJwt(String... tags) {
-        return accountJwt(AccountLimits.UNLIMITED.withJetStream(new JetStreamClaimLimits(-1, -1, -1, -1, -1, -1, -1, false)), tags);
+        return accountJwt(
+                AccountLimits.UNLIMITED.withJetStream(new JetStreamClaimLimits(-1, -1, -1, -1, -1, -1, -1, false)),
+                tags);
     }
 
     String accountJwt(AccountLimits limits, String... tags) {

@@ -115,7 +115,12 @@ final class ConsumerChanges {
         ConsumerAction action = request.action() == null ? ConsumerAction.CREATE_OR_UPDATE : request.action();
         int limit = tiers.mostWith(stream.machine(), config);
         boolean exists = precheck(stream, id, config, action, limit);
-        byte[] body = new ByteWriter(512).text(id).text(action.wire()).varint(limit).block(JetStreamJson.write(config)).toBytes();
+        byte[] body = new ByteWriter(512)
+                .text(id)
+                .text(action.wire())
+                .varint(limit)
+                .block(JetStreamJson.write(config))
+                .toBytes();
         if (exists) {
             put(call, stream, id, config, body, new AccountQuotas.Hold());
             return;
@@ -133,7 +138,12 @@ final class ConsumerChanges {
 
     /** Proposes the consumer. This may run after a wait for room, so it throws nothing. */
     private void put(
-            ApiCall call, StreamRuntime stream, String id, ConsumerConfig config, byte[] body, AccountQuotas.Hold hold) {
+            ApiCall call,
+            StreamRuntime stream,
+            String id,
+            ConsumerConfig config,
+            byte[] body,
+            AccountQuotas.Hold hold) {
         AccountRuntime account = call.account();
         boolean exists = stream.consumer(id) != null;
         if (DryRun.answered(call, CREATED, config)) {

@@ -65,7 +65,12 @@ final class StreamChanges {
                 created(call, name);
                 account.advisories().stream("CREATED", name, "create");
             });
-            withRoom(call, null, config, waiter, held -> engine.propose(RecordType.STREAM_CREATE, 0, body.toBytes(), held));
+            withRoom(
+                    call,
+                    null,
+                    config,
+                    waiter,
+                    held -> engine.propose(RecordType.STREAM_CREATE, 0, body.toBytes(), held));
         });
     }
 
@@ -88,13 +93,18 @@ final class StreamChanges {
             checkLimits(account, config, before);
             ByteWriter body = new ByteWriter(512).block(JetStreamJson.write(config));
             Waiter waiter = outcome(call, "stream_update_response", result -> {
-                        Responder.ok(
-                                call,
-                                "stream_update_response",
-                                JetStreamJson.tree(Views.stream(stream, true, false, null, null)));
-                        account.advisories().stream("UPDATED", name, "modify");
+                Responder.ok(
+                        call,
+                        "stream_update_response",
+                        JetStreamJson.tree(Views.stream(stream, true, false, null, null)));
+                account.advisories().stream("UPDATED", name, "modify");
             });
-            withRoom(call, before, config, waiter, held -> engine.propose(RecordType.STREAM_UPDATE, stream.id(), body.toBytes(), held));
+            withRoom(
+                    call,
+                    before,
+                    config,
+                    waiter,
+                    held -> engine.propose(RecordType.STREAM_UPDATE, stream.id(), body.toBytes(), held));
         });
     }
 

@@ -212,7 +212,12 @@ final class RestoreRun {
                 done.complete(null);
             };
             account.quotas()
-                    .addStream(target.config(), bytes, consumers, granted, error -> done.completeExceptionally(new RefusedException(error)));
+                    .addStream(
+                            target.config(),
+                            bytes,
+                            consumers,
+                            granted,
+                            error -> done.completeExceptionally(new RefusedException(error)));
         });
     }
 

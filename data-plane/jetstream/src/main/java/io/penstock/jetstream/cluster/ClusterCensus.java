@@ -148,7 +148,8 @@ final class ClusterCensus implements Census {
         long followed = 0;
         for (JsonNode answer : answers) {
             led = Math.max(led, answer.path("led").path(generation).asLong(-1));
-            followed = Math.max(followed, answer.path("followed").path(generation).asLong());
+            followed =
+                    Math.max(followed, answer.path("followed").path(generation).asLong());
         }
         return led < 0 ? followed : led;
     }

@@ -106,7 +106,15 @@ public final class ClusterReports {
      * @param reservedStorage {@code max_bytes} of the replicas in files
      */
     public record Hosted(
-            long memory, long storage, long reservedMemory, long reservedStorage, long streams, long consumers, long messages, long bytes, int haAssets) {
+            long memory,
+            long storage,
+            long reservedMemory,
+            long reservedStorage,
+            long streams,
+            long consumers,
+            long messages,
+            long bytes,
+            int haAssets) {
         /** Nothing. */
         public static final Hosted NONE = new Hosted(0, 0, 0, 0, 0, 0, 0, 0, 0);
     }
@@ -149,7 +157,9 @@ public final class ClusterReports {
                 memory += inMemory ? state.bytes() : 0;
                 storage += inMemory ? 0 : state.bytes();
                 // As on a node alone, an account without JetStream reserves nothing.
-                long reserved = host.enabled(stream.account()) == null ? 0 : Math.max(0, stream.config().maxBytes());
+                long reserved = host.enabled(stream.account()) == null
+                        ? 0
+                        : Math.max(0, stream.config().maxBytes());
                 reservedMemory += inMemory ? reserved : 0;
                 reservedStorage += inMemory ? 0 : reserved;
                 streams++;
@@ -157,7 +167,16 @@ public final class ClusterReports {
                 messages += state.messages();
             }
         }
-        return new Hosted(memory, storage, reservedMemory, reservedStorage, streams, consumers, messages, memory + storage, HaAssets.carried(host));
+        return new Hosted(
+                memory,
+                storage,
+                reservedMemory,
+                reservedStorage,
+                streams,
+                consumers,
+                messages,
+                memory + storage,
+                HaAssets.carried(host));
     }
 
     /** A checksum of the metadata: equal on nodes that have applied the same entries. */

@@ -48,12 +48,11 @@ public record QuotaKey(Resource resource, int tier) {
         if (own == null) {
             return -1;
         }
-        long limit =
-                switch (resource) {
-                    case MEMORY -> own.memoryBytes();
-                    case STORAGE -> own.storageBytes();
-                    case CONSUMERS -> own.consumers() > 0 ? own.consumers() : -1;
-                };
+        long limit = switch (resource) {
+            case MEMORY -> own.memoryBytes();
+            case STORAGE -> own.storageBytes();
+            case CONSUMERS -> own.consumers() > 0 ? own.consumers() : -1;
+        };
         return limit < 0 || limit >= MAX_AMOUNT ? -1 : limit;
     }
 

@@ -102,8 +102,8 @@ public final class AccountQuotas {
             granted.accept(hold);
             return;
         }
-        Runnable rest =
-                () -> grow(hold, QuotaKey.consumers(limits, config), before, config, () -> granted.accept(hold), refused);
+        Runnable rest = () ->
+                grow(hold, QuotaKey.consumers(limits, config), before, config, () -> granted.accept(hold), refused);
         grow(hold, QuotaKey.bytes(limits, config), before, config, rest, refused);
     }
 
