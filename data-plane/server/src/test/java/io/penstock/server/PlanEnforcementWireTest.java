@@ -85,9 +85,13 @@ class PlanEnforcementWireTest {
         }
         push(-1, -1, -1);
         Connection client = connect(0);
-        for (JsonNode stream : api(client, "STREAM.NAMES", "{}").path("streams")) {
-            api(client, "STREAM.DELETE." + stream.asText(), "");
-        }
+        await("the streams are deleted", () -> {
+            JsonNode names = api(client, "STREAM.NAMES", "{}");
+            assertThat(names.has("error")).isFalse();
+            for (JsonNode stream : names.path("streams")) {
+                assertThat(api(client, "STREAM.DELETE." + stream.asText(), "").has("error")).isFalse();
+            }
+        });
         client.close();
     }
 
@@ -146,19 +150,29 @@ class PlanEnforcementWireTest {
         return JSON.readTree(answer.getData());
     }
 
-    private static void create(Connection client, String name, String more) throws Exception {
-        JsonNode made = api(client, "STREAM.CREATE." + name, "{\"name\":\"" + name + "\"," + more + "}");
-        assertThat(made.has("error")).as(made.toString()).isFalse();
+    private static void create(Connection client, String name, String more) {
+        await("stream " + name, () -> {
+            JsonNode made = api(client, "STREAM.CREATE." + name, "{\"name\":\"" + name + "\"," + more + "}");
+            assertThat(made.has("error")).as(made.toString()).isFalse();
+        });
+    }
+
+    /** Repeats a command whose handshake timed out: the client allows it two seconds, too few for a cold node. */
+    private static TestingNodes.Output cli(int node, String... arguments) {
+        return Awaitility.await()
+                .pollInSameThread()
+                .atMost(TestingNodes.PATIENCE)
+                .until(() -> nodes.user(node, arguments), output -> !output.text().contains("i/o timeout"));
     }
 
     private static String run(int node, String... arguments) {
-        TestingNodes.Output output = nodes.user(node, arguments);
+        TestingNodes.Output output = cli(node, arguments);
         assertThat(output.code()).as(output.text()).isZero();
         return output.text();
     }
 
     private static void refused(String reason, int node, String... arguments) {
-        TestingNodes.Output output = nodes.user(node, arguments);
+        TestingNodes.Output output = cli(node, arguments);
         assertThat(output.text()).contains(reason);
         assertThat(output.code()).as(output.text()).isNotZero();
     }
@@ -342,7 +356,7 @@ class PlanEnforcementWireTest {
                 "the client is told",
                 () -> assertThat(errors).contains("Permissions Violation for Publish to \"core\": " + reason));
         assertThatThrownBy(() -> jetStream.publish("S", new byte[1])).hasMessageContainingAll(reason, "10002");
-        assertThat(nodes.user(0, "publish", "core", "refused").text()).contains(reason);
+        assertThat(cli(0, "publish", "core", "refused").text()).contains(reason);
         Message next = pull(client, "S");
         assertThat(client.request(next.getReplyTo(), null, ANSWER)).isNotNull();
 
