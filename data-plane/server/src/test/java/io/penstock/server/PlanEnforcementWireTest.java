@@ -89,7 +89,8 @@ class PlanEnforcementWireTest {
             JsonNode names = api(client, "STREAM.NAMES", "{}");
             assertThat(names.has("error")).isFalse();
             for (JsonNode stream : names.path("streams")) {
-                assertThat(api(client, "STREAM.DELETE." + stream.asText(), "").has("error")).isFalse();
+                assertThat(api(client, "STREAM.DELETE." + stream.asText(), "").has("error"))
+                        .isFalse();
             }
         });
         client.close();
@@ -162,7 +163,9 @@ class PlanEnforcementWireTest {
         return Awaitility.await()
                 .pollInSameThread()
                 .atMost(TestingNodes.PATIENCE)
-                .until(() -> nodes.user(node, arguments), output -> !output.text().contains("i/o timeout"));
+                .until(
+                        () -> nodes.user(node, arguments),
+                        output -> !output.text().contains("i/o timeout"));
     }
 
     private static String run(int node, String... arguments) {
