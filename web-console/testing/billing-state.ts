@@ -208,7 +208,7 @@ function invoice(month: number, paid: boolean): Invoice {
     payment_instructions: paid ? null : BANK,
     lines: [
       line('1', 'Developer plan', 2900, { kind: 'flat' }),
-      line('2', 'Data out', 3600, {
+      line('2', 'Egress', 3600, {
         meter: 'egress_bytes',
         quantity: '1400',
         unit: 'GB',

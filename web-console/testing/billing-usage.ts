@@ -84,7 +84,7 @@ export function summaryOf(state: BillingState): UsageSummary {
   const { busy, currency } = state;
   const plan = planOf(state, state.plan);
   const used = [
-    { quantity: '1283.333517', amount: 2550, description: 'Data out' },
+    { quantity: '1283.333517', amount: 2550, description: 'Egress' },
     { quantity: '80.0021', amount: 1000, description: 'Storage' },
     { quantity: '318', amount: 0, description: 'Connections' },
   ];

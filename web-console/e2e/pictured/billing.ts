@@ -84,7 +84,7 @@ const PAGES: readonly Shot[] = [
     name: 'invoice',
     path: `${B}/invoices/inv_11`,
     act: async (page) => {
-      await page.getByRole('button', { name: 'Data out' }).click();
+      await page.getByRole('button', { name: 'Egress' }).click();
       await page.getByText('estimated').waitFor();
     },
   },

@@ -17,6 +17,11 @@ export function useLimits(org: string) {
   });
 }
 
+/** False in an installation without billing, and until that is known. */
+export function useHasBilling(org: string): boolean {
+  return Boolean(useLimits(org).data?.plan);
+}
+
 export function useSummary(org: string) {
   return useBillingQuery(['summary', org], () => api.GET('/v1/orgs/{org}/usage/summary', of(org)));
 }

@@ -2,6 +2,7 @@ import { IconPlus } from '@tabler/icons-react';
 import { useQueries } from '@tanstack/react-query';
 import { Link, useParams } from '@tanstack/react-router';
 import { useMemo } from 'react';
+import { useHasBilling } from '../api/billing';
 import { asApiError } from '../api/error';
 import { consumersQuery, useAccount, useAudit, useLiveInterval, useStreams } from '../api/queries';
 import type { Account, Consumer, Stream } from '../api/types';
@@ -190,6 +191,7 @@ export function OverviewPage() {
   const streams = useStreams(id);
   const mayAudit = useAllowedInOrganization('audit:read');
   const mayBill = useAllowedInOrganization('billing:read');
+  const hasBilling = useHasBilling(here.org.id);
   const audit = useAudit(here.org.id, {}, mayAudit);
   const list = useMemo(() => streams.data?.data ?? [], [streams.data]);
   const led = useMemo(() => list.filter((stream) => !leaderless(stream.cluster)), [list]);
@@ -279,7 +281,7 @@ export function OverviewPage() {
           ) : null}
         </div>
         <div>
-          {mayBill ? <ThisMonth org={here.org} /> : null}
+          {mayBill && hasBilling ? <ThisMonth org={here.org} /> : null}
           <Section title="Closest to a limit">{data ? <Limits account={data} /> : null}</Section>
         </div>
       </div>

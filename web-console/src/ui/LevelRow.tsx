@@ -20,7 +20,7 @@ export function LevelRow({ name, percent, warns = true, children }: Props) {
         <span className="break">{name}</span>
         <span className={tone === 'water' ? 'to-end ink2 small nowrap' : `to-end state ${tone}`}>
           {tone === 'water' ? null : <StateMark state={tone} hidden="Near or at its limit:" />}
-          {percent > 0 && percent < 1 ? 'under 1' : Math.floor(percent)}%
+          {percent > 0 && percent < 1 ? 'under 1' : percent >= 1000 ? 'over 999' : Math.floor(percent)}%
         </span>
       </div>
       <LevelTube percent={Math.min(100, percent)} tone={tone} />

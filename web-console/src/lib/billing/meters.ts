@@ -14,7 +14,7 @@ const byteHours = (raw: bigint) => `${bytes(raw / 3600n)}-hours`;
 
 export const METERS = {
   egress_bytes: {
-    name: 'Data out',
+    name: 'Egress',
     means: 'Headers and payloads delivered to your clients.',
     unit: 'bytes',
     rounded: bytes,
@@ -32,7 +32,7 @@ export const METERS = {
     rounded: count,
   },
   ingress_bytes: {
-    name: 'Data in',
+    name: 'Ingress',
     means: 'Headers and payloads that your clients published.',
     unit: 'bytes',
     rounded: bytes,

@@ -60,7 +60,8 @@ function Shares({ org, limit }: { org: string; limit: OrgLimit }) {
         return (
           <li key={part.id}>
             <span className="break">
-              <span className="mono">{part.name}</span> <span className="ink3">{project?.name}</span>
+              <span className="mono">{part.name}</span>{' '}
+              {project ? <span className="ink3">in project {project.name}</span> : null}
             </span>
             <span className="num">
               <Amount limit={limit} amount={part.amount} />

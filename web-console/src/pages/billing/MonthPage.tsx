@@ -82,7 +82,9 @@ function Allowances({ org, summary }: Props) {
   return (
     <div className="stack" style={{ gap: 16 }}>
       {summary.meters.map(({ meter, unit, quantity, included, amount }) => {
-        const capped = planned.some((entry) => entry.meter === meter && entry.capped);
+        const ofPlan = planned.find((entry) => entry.meter === meter);
+        const capped = ofPlan?.capped ?? false;
+        const prorated = ofPlan && Number(ofPlan.included) !== Number(included) ? ' (prorated)' : '';
         const name = (
           <Link to="/orgs/$org/billing/usage" params={{ org }} search={{ meter }}>
             {meterName(meter)}
@@ -98,7 +100,8 @@ function Allowances({ org, summary }: Props) {
         }
         return (
           <LevelRow key={meter} name={name} percent={(Number(quantity) / Number(included)) * 100} warns={capped}>
-            {roundedQuantity(quantity)} of {decimalText(included, 3)} {unit} included{cost}
+            {roundedQuantity(quantity)} of {decimalText(included, 3)} {unit} included{prorated}
+            {cost}
             {capped ? '; publishing stops when it is used up' : ''}
           </LevelRow>
         );

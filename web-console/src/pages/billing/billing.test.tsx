@@ -72,7 +72,7 @@ it('prices a full stream with its replicas', async () => {
 
 it("keeps the explorer's choices in the address and counts from billing's clock", async () => {
   const { user, router, api } = renderApp(`${B}/usage?meter=nonsense`, freightState());
-  await screen.findByLabelText(/^Data out by day: highest .*, 1 estimated$/);
+  await screen.findByLabelText(/^Egress by day: highest .*, 1 estimated$/);
   await user.selectOptions(screen.getByLabelText('Range'), 'Last month');
   await user.click(screen.getByText('Account', { selector: 'button' }));
   await user.click(await screen.findByText('Table of freight-staging'));
@@ -136,11 +136,9 @@ it("lifts a project's budget, which takes the banner away", async () => {
 
 it('opens a line of an invoice onto all its hours', async () => {
   const { user } = renderApp(`${B}/invoices/inv_11`, freightState());
-  await user.click(await screen.findByText('Data out'));
+  await user.click(await screen.findByText('Egress'));
   await user.click(await screen.findByText('More hours'));
-  await expect
-    .poll(() => screen.getByLabelText('Hours of Data out').querySelectorAll('td:first-child').length)
-    .toBe(130);
+  await expect.poll(() => screen.getByLabelText('Hours of Egress').querySelectorAll('td:first-child').length).toBe(130);
 });
 
 it('does not overwrite billing details that were changed meanwhile', async () => {

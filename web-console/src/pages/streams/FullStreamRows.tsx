@@ -1,4 +1,4 @@
-import { useStorageEstimate } from '../../api/billing';
+import { useHasBilling, useStorageEstimate } from '../../api/billing';
 import { decimalText } from '../../lib/billing/meters';
 import { bytes, plural } from '../../lib/format';
 import { money } from '../../lib/money';
@@ -45,6 +45,7 @@ function Cost({ org, full, ownLimit }: { org: string; full: number; ownLimit: bo
 
 /** Rows of a stream form's impact table: what the stream reserves, and what its storage costs once it is full. */
 export function FullStreamRows({ org, maxBytes, accountLimit, replicas, storage }: Props) {
+  const hasBilling = useHasBilling(org);
   const ownLimit = maxBytes > 0;
   const reserved = ownLimit ? BigInt(maxBytes) * BigInt(replicas) : 0n;
   const full = ownLimit ? Number(reserved) : accountLimit;
@@ -55,7 +56,7 @@ export function FullStreamRows({ org, maxBytes, accountLimit, replicas, storage 
         value={ownLimit ? bytes(reserved) : 'nothing'}
         note={ownLimit && replicas > 1 && `${bytes(maxBytes)} × ${plural(replicas, 'replica')}`}
       />
-      {full > 0 && Number.isSafeInteger(full) ? <Cost org={org} full={full} ownLimit={ownLimit} /> : null}
+      {hasBilling && full > 0 && Number.isSafeInteger(full) ? <Cost org={org} full={full} ownLimit={ownLimit} /> : null}
     </>
   );
 }
