@@ -10,6 +10,7 @@ import {
   shareOfMonth,
   storageCents,
 } from '../support/invoice-model.ts';
+import { expectAsDocumented } from '../support/contract.ts';
 import { mailTo } from '../support/mail.ts';
 import { addresses, node, up } from '../support/stack.ts';
 import { type Tenant, tenant } from '../support/tenants.ts';
@@ -153,7 +154,9 @@ test('egress through three nodes is billed as delivered, and the console is free
   await expect.poll(() => used('egress_bytes')).toBe(9000 * MESSAGE_BYTES + refusalBytes);
 });
 
-test('with a node and billing killed, no more is billed than was delivered, and the rest is not lost', async ({ browser }) => {
+test('with a node and billing killed, no more is billed than was delivered, and the rest is not lost', async ({
+  browser,
+}) => {
   const before = await used('egress_bytes');
   const [a, b, c] = nodeAddresses();
   const subscribers = await Promise.all([a, b, c].map((one) => subscribe(one, payer.creds, 'killed')));
@@ -276,5 +279,47 @@ test('a budget stops publishing, tells the reason, and can be lifted', async () 
     await expect.poll(refusal, TWO_MINUTES).not.toContain('budget_exceeded');
   } finally {
     subscriber.stop();
+  }
+});
+
+test('staff suspend the tenant with a reason and restore it', async () => {
+  await staff.goto(`${addresses().console}/staff/tenants/${org}`);
+  for (const [action, heard] of [
+    ['Suspend tenant', /account suspended: abuse/i],
+    ['Restore tenant', /Published/],
+  ] as const) {
+    await staff.getByRole('button', { name: action }).click();
+    const dialog = staff.getByRole('dialog');
+    if (action === 'Suspend tenant') await dialog.getByRole('radio', { name: 'Abuse' }).click();
+    await dialog.getByLabel('Note').fill('For staff only');
+    await dialog.getByRole('button', { name: action }).click();
+    await expect.poll(async () => (await payer.nats('pub', 'any', 'text')).output).toMatch(heard);
+  }
+  expect(JSON.stringify(await get('/audit-events'))).not.toContain('For staff only');
+});
+
+// The control plane passes billing's JSON on, so only a whole stack shows that it matches the document.
+test("billing's answers match the API document", async () => {
+  const invoice = await get<Invoice>(`/invoices/${(await invoices())[0]?.id}`);
+  const ids = { org, invoice: invoice.id, line: invoice.lines.find((line) => line.meter)?.id ?? '' };
+  const ofOrganisation = [
+    'limits',
+    'subscription',
+    'subscription/preview?plan=pro',
+    'usage?group_by=account',
+    'usage/summary',
+    'usage/estimate?storage_bytes=1000000000',
+    'invoices',
+    'invoices/{invoice}',
+    'invoices/{invoice}/lines/{line}/hours',
+    'credits',
+    'billing-profile',
+    'payment-method',
+    'budgets',
+  ];
+  await expectAsDocumented(payer.page, '/plans', ids);
+  for (const route of ofOrganisation) await expectAsDocumented(payer.page, `/orgs/{org}/${route}`, ids);
+  for (const route of ['tenants', 'tenants/{org}', 'plans', 'reconciliation', 'capacity', 'audit']) {
+    await expectAsDocumented(staff, `/staff/${route}`, ids);
   }
 });
