@@ -1,6 +1,7 @@
 package io.penstock.billing.reconciliation;
 
 import io.penstock.billing.clock.BillingClock;
+import io.penstock.billing.payment.PaymentAlerts;
 import io.penstock.billing.store.Transactions;
 import io.quarkus.scheduler.Scheduled;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -25,16 +26,18 @@ public class Reconciliation {
     private final HourAudit hours;
     private final UsageChecks usage;
     private final LedgerChecks ledger;
+    private final PaymentAlerts payments;
 
     public record Result(Instant checkedAt, List<Check> checks) {}
 
     Reconciliation(
-            Transactions transactions, BillingClock clock, HourAudit hours, UsageChecks usage, LedgerChecks ledger) {
+            Transactions transactions, BillingClock clock, HourAudit hours, UsageChecks usage, LedgerChecks ledger, PaymentAlerts payments) {
         this.transactions = transactions;
         this.clock = clock;
         this.hours = hours;
         this.usage = usage;
         this.ledger = ledger;
+        this.payments = payments;
     }
 
     /** Logs each failed check as an error. */
@@ -60,6 +63,7 @@ public class Reconciliation {
             checks.add(hours.result());
             checks.addAll(usage.run());
             checks.addAll(ledger.run());
+            checks.add(Check.of("payments", payments.open(), "No disputes, failed refunds or payments without an outcome"));
             return new Result(clock.now(), checks);
         });
     }
