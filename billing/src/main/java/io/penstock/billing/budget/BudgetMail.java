@@ -91,7 +91,7 @@ class BudgetMail {
     }
 
     private static String effect(Budget budget) {
-        String where = budget.projectId == null ? " in all your accounts" : " in the project's accounts";
+        String where = budget.projectId == null ? " in any of your accounts" : " in the project's accounts";
         return switch (budget.action) {
             case ALERT -> "nothing is restricted" + where;
             case BLOCK_GROWTH -> "streams accept no messages" + where;
