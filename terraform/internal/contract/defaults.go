@@ -1,5 +1,7 @@
 package contract
 
+import "fmt"
+
 // defaults are what the real server fills in where the document does not say a value.
 func (s *Server) defaults(schema string, x *exchange) map[string]any {
 	switch schema {
@@ -18,7 +20,7 @@ func (s *Server) defaults(schema string, x *exchange) map[string]any {
 		limits["jetstream"] = s.unlimited()
 		return map[string]any{"limits": limits, "public_key": "AAHZZFBCKGVVZX2Q5AV4QCH7TIFJ24OKOTU4DPRBTG5Y4RM5WXJCYCVF"}
 	case "Budget":
-		return map[string]any{"id": NewID("bud"), "currency": "USD", "thresholds": []any{float64(50), float64(80), float64(100)}}
+		return map[string]any{"id": fmt.Sprintf("bud_%032x", len(s.calls)), "currency": "USD", "thresholds": []any{float64(50), float64(80), float64(100)}}
 	case "Export":
 		return map[string]any{"token_required": true}
 	}

@@ -93,8 +93,8 @@ type PlanStep struct {
 	Warnings []string
 }
 
-// Known id forms: a prefix of the kind and 26 characters of a ULID.
-var idForm = regexp.MustCompile(`^[a-z]+_[0-9A-HJKMNP-TV-Z]{26}$`)
+// Known id forms: a prefix of the kind and 26 characters of a ULID, or the 32 hex digits of billing's ids.
+var idForm = regexp.MustCompile(`^[a-z]+_([0-9A-HJKMNP-TV-Z]{26}|[0-9a-f]{32})$`)
 
 // IsID tells whether a segment of an import id is an id, not a name.
 func IsID(text string) bool { return idForm.MatchString(text) }

@@ -55,7 +55,9 @@ public final class SignedRequests {
         Statement statement = new Statement(why.principal(), why.action(), why.requestId());
         HttpRequest.Builder request = HttpRequest.newBuilder(uri)
                 .header("X-Request-Id", why.requestId())
-                .header(StatementSigner.HEADER, signer.sign(statement, method, uri.getRawPath(), signed, clock.instant()));
+                .header(
+                        StatementSigner.HEADER,
+                        signer.sign(statement, method, uri.getRawPath(), signed, clock.instant()));
         headers.forEach(request::header);
         if (body == null) {
             request.method(method, HttpRequest.BodyPublishers.noBody());
