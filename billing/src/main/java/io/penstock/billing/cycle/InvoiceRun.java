@@ -13,6 +13,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import org.jboss.logging.Logger;
 
@@ -28,6 +32,9 @@ public class InvoiceRun {
     /** After a long stop the month is overdue at once, and intake needs time to read what has piled up. */
     private static final Duration MIN_WAIT_FOR_INTAKE = Duration.ofHours(1);
 
+    /** One thread can work while the other waits for the database. More would queue for the invoice counter. */
+    private static final int THREADS = 2;
+
     private static final Logger LOG = Logger.getLogger(InvoiceRun.class);
     private static final int BATCH = 500;
     private static final int MAX_LOGGED_FAILURES = 3;
@@ -38,6 +45,7 @@ public class InvoiceRun {
     private final BillingClock clock;
     private final Predicate<Instant> intakeCaughtUpTo;
     private final MonthClose monthClose;
+    private final int threads;
 
     private volatile Instant waitingSince;
     private volatile Instant pausedUntil = Instant.MIN;
@@ -47,7 +55,7 @@ public class InvoiceRun {
 
     @Inject
     InvoiceRun(Transactions transactions, Sql sql, BillingClock clock, IntakeProgress intake, MonthClose monthClose) {
-        this(transactions, sql, clock, intake::caughtUpTo, monthClose);
+        this(transactions, sql, clock, intake::caughtUpTo, monthClose, THREADS);
     }
 
     InvoiceRun(
@@ -55,12 +63,14 @@ public class InvoiceRun {
             Sql sql,
             BillingClock clock,
             Predicate<Instant> intakeCaughtUpTo,
-            MonthClose monthClose) {
+            MonthClose monthClose,
+            int threads) {
         this.transactions = transactions;
         this.sql = sql;
         this.clock = clock;
         this.intakeCaughtUpTo = intakeCaughtUpTo;
         this.monthClose = monthClose;
+        this.threads = threads;
     }
 
     @Scheduled(every = "2s", delayed = "3s", concurrentExecution = Scheduled.ConcurrentExecution.SKIP)
@@ -76,22 +86,35 @@ public class InvoiceRun {
         if (last.isEmpty()) {
             return new Result(0, 0);
         }
-        int closed = 0;
-        int failed = 0;
-        for (List<String> batch = open(last.get(), ""); !batch.isEmpty(); batch = open(last.get(), batch.getLast())) {
-            for (String orgId : batch) {
-                try {
-                    close(orgId, last.get());
-                    closed++;
-                } catch (RuntimeException failure) {
-                    if (++failed <= MAX_LOGGED_FAILURES) {
-                        LOG.errorf(failure, "Closing the month of %s failed and will be tried again", orgId);
-                    }
-                }
+        AtomicInteger failed = new AtomicInteger();
+        int tried = 0;
+        try (ExecutorService workers = Executors.newFixedThreadPool(
+                threads, Thread.ofPlatform().name("invoice-run-", 1).factory())) {
+            for (List<String> batch = open(last.get(), "");
+                    !batch.isEmpty();
+                    batch = open(last.get(), batch.getLast())) {
+                batch.stream()
+                        .map(orgId -> CompletableFuture.runAsync(() -> tryToClose(orgId, last.get(), failed), workers))
+                        .toList()
+                        .forEach(CompletableFuture::join);
+                tried += batch.size();
             }
         }
-        LOG.infof("Closed the months up to %s for %d organisations; %d failed", last.get(), closed, failed);
-        return new Result(closed, failed);
+        Result result = new Result(tried - failed.get(), failed.get());
+        LOG.infof(
+                "Closed the months up to %s for %d organisations; %d failed",
+                last.get(), result.closed(), result.failed());
+        return result;
+    }
+
+    private void tryToClose(String orgId, BillingPeriod last, AtomicInteger failed) {
+        try {
+            close(orgId, last);
+        } catch (RuntimeException failure) {
+            if (failed.incrementAndGet() <= MAX_LOGGED_FAILURES) {
+                LOG.errorf(failure, "Closing the month of %s failed and will be tried again", orgId);
+            }
+        }
     }
 
     /** As {@link #round}, for one organisation. A failure is thrown. */

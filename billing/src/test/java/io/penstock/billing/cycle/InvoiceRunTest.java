@@ -97,7 +97,7 @@ class InvoiceRunTest extends InvoicingTest {
     @Test
     void waitsForIntakeButNotForEver() {
         Org org = organisation(0);
-        InvoiceRun behind = new InvoiceRun(transactions, sql, clock, time -> false, monthClose);
+        InvoiceRun behind = new InvoiceRun(transactions, sql, clock, time -> false, monthClose, 1);
         Instant longOverdue = MonthClose.dueAt(month).plus(InvoiceRun.MAX_WAIT_FOR_INTAKE);
 
         clock.moveTo(MonthClose.dueAt(month));
@@ -106,7 +106,7 @@ class InvoiceRunTest extends InvoicingTest {
         assertThat(behind.round().closed()).isZero();
 
         clock.moveTo(longOverdue);
-        InvoiceRun justStarted = new InvoiceRun(transactions, sql, clock, time -> false, monthClose);
+        InvoiceRun justStarted = new InvoiceRun(transactions, sql, clock, time -> false, monthClose, 1);
         assertThat(justStarted.round().closed()).isZero();
         assertThat(behind.round().closed()).isEqualTo(1);
         assertThat(invoicesOf(org)).hasSize(1);
@@ -155,9 +155,13 @@ class InvoiceRunTest extends InvoicingTest {
         assertNumbersHaveNoGaps();
     }
 
+    /** With one thread, so that the seed decides where the run is killed. */
     private boolean finishes() {
         try {
-            return run.round().failed() == 0;
+            return new InvoiceRun(transactions, sql, clock, time -> true, monthClose, 1)
+                            .round()
+                            .failed()
+                    == 0;
         } catch (RuntimeException killedBetweenOrganisations) {
             return false;
         }
