@@ -31,7 +31,12 @@ public class Reconciliation {
     public record Result(Instant checkedAt, List<Check> checks) {}
 
     Reconciliation(
-            Transactions transactions, BillingClock clock, HourAudit hours, UsageChecks usage, LedgerChecks ledger, PaymentAlerts payments) {
+            Transactions transactions,
+            BillingClock clock,
+            HourAudit hours,
+            UsageChecks usage,
+            LedgerChecks ledger,
+            PaymentAlerts payments) {
         this.transactions = transactions;
         this.clock = clock;
         this.hours = hours;
@@ -63,7 +68,8 @@ public class Reconciliation {
             checks.add(hours.result());
             checks.addAll(usage.run());
             checks.addAll(ledger.run());
-            checks.add(Check.of("payments", payments.open(), "No disputes, failed refunds or payments without an outcome"));
+            checks.add(Check.of(
+                    "payments", payments.open(), "No disputes, failed refunds or payments without an outcome"));
             return new Result(clock.now(), checks);
         });
     }
