@@ -16,7 +16,8 @@ test('pictures of every page', async ({ page }) => {
   test.setTimeout(1_200_000);
   mkdirSync(folder, { recursive: true });
   const account = await signUp(page, person('shots'), 'code');
-  const me = (await (await page.request.get(`${addresses().api}/me`)).json()) as { csrf_token: string };
+  const me = (await (await page.request.get(`${addresses().api}/me`)).json()) as { csrf_token: string; organizations: { id: string }[] };
+  const org = `/orgs/${me.organizations[0]?.id}`;
   const post = (path: string, data: object) =>
     page.request.post(`${addresses().api}${path}`, {
       headers: { 'X-CSRF-Token': me.csrf_token, Origin: addresses().console, 'Idempotency-Key': crypto.randomUUID() },
@@ -57,6 +58,13 @@ test('pictures of every page', async ({ page }) => {
     cluster: `/accounts/${account}/cluster`,
     audit: `/accounts/${account}/audit`,
     settings: `/accounts/${account}/settings`,
+    limits: `${org}/limits`,
+    billing: `${org}/billing`,
+    'billing-usage': `${org}/billing/usage`,
+    'billing-plan': `${org}/billing/plan`,
+    'billing-budgets': `${org}/billing/budgets`,
+    'billing-invoices': `${org}/billing/invoices`,
+    'billing-details': `${org}/billing/details`,
   };
   for (const [name, path] of Object.entries(pages)) {
     for (const size of SIZES) {

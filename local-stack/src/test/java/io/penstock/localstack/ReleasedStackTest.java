@@ -78,7 +78,7 @@ class ReleasedStackTest {
         // The token's life is the only stored value that the test changes.
         execute("control_plane", "update control_plane.api_token set expires_at = now() + interval '1 day'");
         // The node comes first, so that it has only its resolver folder to know the accounts from.
-        for (String service : List.of("node-a", "account-service", "control-plane")) {
+        for (String service : List.of("node-a", "account-service", "billing", "control-plane")) {
             starter.start(stack.service(service));
         }
     }
@@ -118,6 +118,15 @@ class ReleasedStackTest {
         JsonNode project =
                 call(request("/v1/projects/" + account.path("project_id").asText()));
         assertThat(project.path("min_replicas").asInt()).isEqualTo(1);
+    }
+
+    @Test
+    void anExistingOrganisationIsOnAPlanWithoutLimitsOrFee() throws Exception {
+        JsonNode plan = call(request("/v1/orgs/" + tenant.path("organization").asText() + "/subscription"))
+                .path("plan");
+        assertThat(plan.path("key").asText()).isEqualTo("unlimited");
+        assertThat(plan.path("price").asText()).isEqualTo("0");
+        assertThat(plan.path("limits")).isNotEmpty().allMatch(limit -> limit.asLong() == -1);
     }
 
     @Test
