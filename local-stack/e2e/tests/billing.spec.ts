@@ -48,6 +48,7 @@ let storing: { begun: number; done: number; bytes: number };
 const get = <T>(path: string) => payer.call<T>('GET', `/orgs/${org}${path}`);
 const invoices = async () => (await get<{ data: Invoice[] }>('/invoices')).data;
 const open = (path: string) => payer.page.goto(`${addresses().console}/orgs/${org}${path}`);
+const report = (figure: string) => process.stdout.write(`${figure}\n`);
 
 async function used(meter: string): Promise<number> {
   const range = `from=${month.toISOString()}&to=${nextMonth.toISOString()}`;
@@ -179,7 +180,7 @@ test('with a node and billing killed, no more is billed than was delivered, and 
     await expect.poll(() => used('egress_bytes')).toBeGreaterThanOrEqual(before + 8000 * MESSAGE_BYTES);
     const delivered = received().reduce((sum, count) => sum + count) * MESSAGE_BYTES;
     const billed = (await used('egress_bytes')) - before;
-    console.log(`with kills: ${delivered} bytes delivered, ${billed} billed`);
+    report(`with kills: ${delivered} bytes delivered, ${billed} billed`);
     expect(billed).toBeLessThanOrEqual(delivered);
   } finally {
     for (const one of subscribers) one.stop();
@@ -253,7 +254,7 @@ test('unpaid, suspended, all nodes restarted, paid: every message and the consum
   }
   const paid = Date.now();
   await expect.poll(async () => (await payer.nats('pub', 'any', 'text')).code, TWO_MINUTES).toBe(0);
-  console.log(`service returned ${Date.now() - paid} ms after the payment`);
+  report(`service returned ${Date.now() - paid} ms after the payment`);
   await expect.poll(standing).toBe('active none');
   await expect(async () => expect(await streamContents()).toEqual(before)).toPass();
 });
@@ -272,7 +273,7 @@ test('a budget stops publishing, tells the reason, and can be lifted', async () 
     const sent = Date.now();
     const refusal = async () => (await payer.nats('pub', 'any', 'text')).output;
     await expect.poll(refusal, TWO_MINUTES).toContain('budget_exceeded');
-    console.log(`the budget was enforced ${Date.now() - sent} ms after the traffic`);
+    report(`the budget was enforced ${Date.now() - sent} ms after the traffic`);
     await mailTo(payer.who.email, /is spent, before tax\. From now on/);
 
     await payer.call('POST', `/orgs/${org}/budgets/${budget.id}/actions/lift`, {});

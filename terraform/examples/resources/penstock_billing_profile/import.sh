@@ -1,1 +1,2 @@
+#!/bin/sh
 terraform import penstock_billing_profile.example 'acme'

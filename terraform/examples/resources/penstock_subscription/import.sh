@@ -1,1 +1,2 @@
+#!/bin/sh
 terraform import penstock_subscription.example 'acme'
