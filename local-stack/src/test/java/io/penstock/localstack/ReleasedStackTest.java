@@ -107,6 +107,12 @@ class ReleasedStackTest {
         for (String line : lines) {
             JsonNode recorded = JSON.readTree(line);
             String path = recorded.path("path").asText();
+            if (path.equals("/v1/principal")) {
+                // An owner's token with the scope * holds every permission, also those added since.
+                recorded.withArray("/answer/organizations/0/permissions")
+                        .add("billing:read")
+                        .add("billing:write");
+            }
             compare(path, recorded.path("answer"), call(request(path)), differences);
         }
         assertThat(differences).isEmpty();
