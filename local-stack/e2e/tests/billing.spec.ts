@@ -89,7 +89,8 @@ test.beforeAll(async ({ browser }) => {
   const now = clock();
   month = new Date(Date.UTC(now.getUTCFullYear(), now.getUTCMonth() + 1));
   nextMonth = new Date(Date.UTC(now.getUTCFullYear(), now.getUTCMonth() + 2));
-  clock('--to', new Date(month.getTime() + 10.3 * 86_400_000).toISOString());
+  // An invoice of this day is 8 to 12 days overdue when the month is closed, whatever the month's length.
+  clock('--to', new Date(month.getTime() + 8.3 * 86_400_000).toISOString());
   addPlan('metered', METERED_PLAN);
   payer = await tenant(browser, 'payer');
   staff = await staffPage(browser);
@@ -202,13 +203,14 @@ test('the invoice of the month matches an independent model to the cent', async 
   const egress = await hours('egress_bytes');
   const byteSeconds = await hours('storage_byte_seconds');
   expect(Number(egress)).toBe((await used('egress_bytes')) - refusalBytes);
-  // The kill may cost a few seconds of storage; a count of one or two replicas would fall below this.
+  // Up to two report intervals go uncounted at the start, at the kill, at the change of leader and at the end.
   const replicaSeconds = Number(byteSeconds) / storing.bytes;
-  expect(replicaSeconds).toBeGreaterThan((3 * (beforeMove - storing.done - 20_000)) / 1000);
+  expect(replicaSeconds).toBeGreaterThan((3 * (beforeMove - storing.done - 40_000)) / 1000);
   expect(replicaSeconds).toBeLessThanOrEqual((3 * (afterMove - storing.begun)) / 1000);
 
   const expected = [egressCents(egress, share), storageCents(byteSeconds, share), FEE_CENTS];
-  expect(invoice.lines.map((line) => line.amount).filter((amount) => amount !== 0)).toEqual(expected);
+  const charged = (amounts: number[]) => amounts.filter((amount) => amount !== 0);
+  expect(charged(invoice.lines.map((line) => line.amount))).toEqual(charged(expected));
   expect(invoice.total).toBe(expected.reduce((sum, amount) => sum + amount));
 
   await mailTo(payer.who.email, new RegExp(invoice.number));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.nats.client.Connection;
 import io.nats.client.Nats;
 import io.nats.client.Options;
@@ -109,7 +110,7 @@ class ReleasedStackTest {
             String path = recorded.path("path").asText();
             if (path.equals("/v1/principal")) {
                 // An owner's token with the scope * holds every permission, also those added since.
-                recorded.withArray("/answer/organizations/0/permissions")
+                ((ArrayNode) recorded.at("/answer/organizations/0/permissions"))
                         .add("billing:read")
                         .add("billing:write");
             }
