@@ -17,11 +17,21 @@ final class HomeOption {
 
     /** The stack that was started in this home. */
     Stack startedStack() {
+        return stack(startedState());
+    }
+
+    /** Fails if nothing was ever started in this home. */
+    StackState startedState() {
         StackHome folder = home();
         StackState state = StackState.load(folder.state());
         if (state == null) {
             throw new StackException("nothing was started in " + folder.root() + ": run ./penstock up");
         }
+        return state;
+    }
+
+    Stack stack(StackState state) {
+        StackHome folder = home();
         return new Stack(StackHome.checkout(), folder, state.ports(), Secrets.loadOrCreate(folder.secrets()));
     }
 }

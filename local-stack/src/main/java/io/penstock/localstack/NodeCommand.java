@@ -44,12 +44,8 @@ final class NodeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        StackHome folder = home.home();
-        StackState state = StackState.load(folder.state());
-        if (state == null) {
-            throw new StackException("nothing was started in " + folder.root() + ": run ./penstock up");
-        }
-        Stack stack = new Stack(StackHome.checkout(), folder, state.ports(), Secrets.loadOrCreate(folder.secrets()));
+        StackState state = home.startedState();
+        Stack stack = home.stack(state);
         if (!(stack.service(name) instanceof BrokerNode node)) {
             throw new StackException(name + " is not a broker node; those of this stack begin with node-");
         }

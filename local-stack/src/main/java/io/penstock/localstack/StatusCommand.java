@@ -56,15 +56,11 @@ final class StatusCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws JsonProcessingException {
-        StackHome folder = home.home();
-        StackState state = StackState.load(folder.state());
-        if (state == null) {
-            throw new StackException("nothing was started in " + folder.root() + ": run ./penstock up");
-        }
-        Stack stack = new Stack(StackHome.checkout(), folder, state.ports(), Secrets.loadOrCreate(folder.secrets()));
+        StackState state = home.startedState();
+        Stack stack = home.stack(state);
         List<ServiceView> services = new ArrayList<>();
         for (Service service : stack.services()) {
-            services.add(view(service, state.services().get(service.name()), folder));
+            services.add(view(service, state.services().get(service.name()), stack.home()));
         }
         View view = new View(
                 stack.consoleUrl(),
