@@ -23,12 +23,10 @@ install_go_tools() {
     "$TOOL_BIN/nats" --version 2>/dev/null | grep -q "$NATS_CLI_VERSION"; then
     return 0
   fi
-  local go
-  go=$(command -v go || ls /usr/local/go/bin/go /usr/lib/go*/bin/go 2>/dev/null | head -n 1) ||
-    die "Go is needed to install the nats CLI and the reference server. Install Go 1.24 or newer."
+  need_go
   say "Installing nats-server $NATS_SERVER_VERSION and nats $NATS_CLI_VERSION …"
-  GOBIN=$TOOL_BIN "$go" install "github.com/nats-io/nats-server/v2@$NATS_SERVER_VERSION" >&2 || die "nats-server could not be installed"
-  GOBIN=$TOOL_BIN "$go" install "github.com/nats-io/natscli/nats@$NATS_CLI_VERSION" >&2 || die "the nats CLI could not be installed"
+  GOBIN=$TOOL_BIN "$GO" install "github.com/nats-io/nats-server/v2@$NATS_SERVER_VERSION" >&2 || die "nats-server could not be installed"
+  GOBIN=$TOOL_BIN "$GO" install "github.com/nats-io/natscli/nats@$NATS_CLI_VERSION" >&2 || die "the nats CLI could not be installed"
 }
 
 # Stripe's own mock of its API, which checks that our requests are well formed.
