@@ -85,6 +85,21 @@ public final class BrokerOptions {
         return values.maxPending;
     }
 
+    /** Bytes that may wait for all sockets of the node together, off the heap; default a quarter of the heap's size. */
+    public long maxPendingMemory() {
+        return values.maxPendingMemory;
+    }
+
+    /** Heap bytes of all subscriptions, reply entries and routing caches; default an eighth of the heap. */
+    public long maxSubscriptionMemory() {
+        return values.maxSubscriptionMemory;
+    }
+
+    /** Heap bytes of input that is read but not yet processed; default a sixteenth of the heap. */
+    public long maxInputMemory() {
+        return values.maxInputMemory;
+    }
+
     /** Client connections; -1 is unlimited; default 65,536. */
     public int maxConnections() {
         return values.maxConnections;
@@ -186,6 +201,9 @@ public final class BrokerOptions {
         private int maxPayload = 1024 * 1024;
         private int maxControlLine = 4096;
         private long maxPending = 64L * 1024 * 1024;
+        private long maxPendingMemory = Runtime.getRuntime().maxMemory() / 4;
+        private long maxSubscriptionMemory = Runtime.getRuntime().maxMemory() / 8;
+        private long maxInputMemory = Runtime.getRuntime().maxMemory() / 16;
         private int maxConnections = 65_536;
         private int maxSubscriptions = 0;
         private int maxSubscriptionTokens = 0;
@@ -219,6 +237,9 @@ public final class BrokerOptions {
             copy.maxPayload = maxPayload;
             copy.maxControlLine = maxControlLine;
             copy.maxPending = maxPending;
+            copy.maxPendingMemory = maxPendingMemory;
+            copy.maxSubscriptionMemory = maxSubscriptionMemory;
+            copy.maxInputMemory = maxInputMemory;
             copy.maxConnections = maxConnections;
             copy.maxSubscriptions = maxSubscriptions;
             copy.maxSubscriptionTokens = maxSubscriptionTokens;
@@ -299,6 +320,21 @@ public final class BrokerOptions {
 
         public Builder maxPending(long value) {
             this.maxPending = value;
+            return this;
+        }
+
+        public Builder maxPendingMemory(long value) {
+            this.maxPendingMemory = value;
+            return this;
+        }
+
+        public Builder maxSubscriptionMemory(long value) {
+            this.maxSubscriptionMemory = value;
+            return this;
+        }
+
+        public Builder maxInputMemory(long value) {
+            this.maxInputMemory = value;
             return this;
         }
 

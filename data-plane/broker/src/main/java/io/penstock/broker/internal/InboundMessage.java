@@ -24,6 +24,15 @@ public interface InboundMessage {
     /** Who published it. */
     MessageOrigin origin();
 
+    /**
+     * Stops reading from the publisher's connection after this message, until the pause ends. Nothing is dropped.
+     *
+     * @return {@link ReadPause#NONE} for a message from the server itself or from another node
+     */
+    default ReadPause pausePublisher() {
+        return ReadPause.NONE;
+    }
+
     /** Whether it is an API request of the control plane or a reply to one, which no stream may store. */
     default boolean isHidden() {
         return false;

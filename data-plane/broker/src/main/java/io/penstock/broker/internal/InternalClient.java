@@ -1,10 +1,12 @@
 package io.penstock.broker.internal;
 
+import java.nio.ByteBuffer;
+
 /**
  * A client inside the server, bound to one account: how JetStream and the system services take part in routing.
  *
- * <p>Every method may be called from any thread. Deliveries keep the order of the calls of one thread. Byte arrays are
- * shared with the connections' outbound queues and must not change afterwards.
+ * <p>Every method may be called from any thread. Deliveries keep the order of the calls of one thread. Content is copied
+ * before a call returns, so the caller may reuse its arrays and buffers.
  */
 public interface InternalClient {
     /** Account this client is bound to. */
@@ -40,6 +42,18 @@ public interface InternalClient {
      * @return whether anybody received it
      */
     boolean deliver(String route, String subject, String reply, byte[] headers, byte[] payload);
+
+    /**
+     * Delivers the remaining bytes of two buffers, which may be slices of a stored record, on or off the heap. The
+     * buffers' positions stay as they are.
+     */
+    default boolean deliver(String route, String subject, String reply, ByteBuffer headers, ByteBuffer payload) {
+        byte[] headerBytes = new byte[headers.remaining()];
+        headers.get(headers.position(), headerBytes);
+        byte[] payloadBytes = new byte[payload.remaining()];
+        payload.get(payload.position(), payloadBytes);
+        return deliver(route, subject, reply, headerBytes, payloadBytes);
+    }
 
     /** Publishes an event about this account in the system account, on {@code $SYS.ACCOUNT.<account>.<suffix>}. */
     void publishSystemEvent(String suffix, byte[] payload);
