@@ -4,6 +4,7 @@ import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.metering.MeterReading;
+import io.penstock.broker.metering.TrafficStats;
 import io.penstock.protocol.SubjectMappings;
 import java.util.Collection;
 

@@ -1,5 +1,6 @@
 package io.penstock.broker;
 
+import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.route.ClusterView;
 import io.penstock.broker.route.RouteSnapshot;
 import java.net.InetSocketAddress;

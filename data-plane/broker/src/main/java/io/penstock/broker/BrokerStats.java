@@ -1,5 +1,6 @@
 package io.penstock.broker;
 
+import io.penstock.broker.metering.TrafficStats;
 import io.penstock.broker.route.RouteTotals;
 import java.time.Instant;
 

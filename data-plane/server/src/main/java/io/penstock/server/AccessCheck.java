@@ -1,11 +1,11 @@
 package io.penstock.server;
 
 import io.penstock.broker.Broker;
-import io.penstock.broker.Brokers;
 import io.penstock.broker.auth.AccessControl;
 import io.penstock.broker.auth.AuthConfig;
 import io.penstock.broker.auth.AuthConfigException;
 import io.penstock.broker.auth.OperatorConfig;
+import io.penstock.broker.node.Brokers;
 import io.penstock.broker.resolver.ResolverConfig;
 import io.penstock.server.config.ConfigException;
 import io.penstock.server.config.ServerOptions;

@@ -1,8 +1,8 @@
 package io.penstock.server;
 
-import io.penstock.broker.TlsOptions;
 import io.penstock.broker.tls.Authorities;
 import io.penstock.broker.tls.TlsEndpoint;
+import io.penstock.broker.tls.TlsOptions;
 import io.penstock.server.config.ServerOptions;
 import io.penstock.server.log.ServerLog;
 import io.penstock.server.monitor.HttpMonitor;

@@ -1,12 +1,12 @@
 package io.penstock.server;
 
 import io.penstock.broker.Broker;
-import io.penstock.broker.BrokerOptions;
-import io.penstock.broker.Brokers;
 import io.penstock.broker.ServerIdentity;
-import io.penstock.broker.TraceOptions;
 import io.penstock.broker.auth.AccessControl;
 import io.penstock.broker.auth.AuthConfigException;
+import io.penstock.broker.node.Brokers;
+import io.penstock.broker.options.BrokerOptions;
+import io.penstock.broker.options.TraceOptions;
 import io.penstock.broker.system.AccountReports;
 import io.penstock.broker.system.SystemRequestException;
 import io.penstock.jetstream.JetStream;

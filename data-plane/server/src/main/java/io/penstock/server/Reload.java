@@ -1,9 +1,9 @@
 package io.penstock.server;
 
-import io.penstock.broker.BrokerOptions;
-import io.penstock.broker.WebSocketOptions;
 import io.penstock.broker.auth.AuthConfig;
 import io.penstock.broker.auth.OperatorConfig;
+import io.penstock.broker.options.BrokerOptions;
+import io.penstock.broker.options.WebSocketOptions;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.server.config.ConfigException;
 import io.penstock.server.config.Durations;

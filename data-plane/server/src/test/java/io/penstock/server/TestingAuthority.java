@@ -1,9 +1,9 @@
 package io.penstock.server;
 
-import io.penstock.broker.TlsOptions;
 import io.penstock.broker.tls.Authorities;
 import io.penstock.broker.tls.PemFiles;
 import io.penstock.broker.tls.TlsEndpoint;
+import io.penstock.broker.tls.TlsOptions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

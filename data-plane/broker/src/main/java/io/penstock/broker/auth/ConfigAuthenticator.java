@@ -10,6 +10,7 @@ import io.penstock.broker.ConnectionType;
 import io.penstock.broker.Identity;
 import io.penstock.broker.UserLimits;
 import io.penstock.broker.permission.Permissions;
+import io.penstock.broker.tls.CertificateNames;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;

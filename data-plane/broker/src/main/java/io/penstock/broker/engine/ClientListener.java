@@ -6,7 +6,7 @@ import io.netty.channel.WriteBufferWaterMark;
 import io.penstock.broker.ConnectionInfo;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.ConnectionType;
-import io.penstock.broker.TlsOptions;
+import io.penstock.broker.tls.TlsOptions;
 import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -1,7 +1,7 @@
 package io.penstock.broker.engine;
 
-import io.penstock.broker.BrokerOptions;
-import io.penstock.broker.WebSocketOptions;
+import io.penstock.broker.options.BrokerOptions;
+import io.penstock.broker.options.WebSocketOptions;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -4,8 +4,8 @@ import io.penstock.broker.Account;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.MessageTarget;
 import io.penstock.broker.Subscription;
-import io.penstock.broker.TraceOptions;
 import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.options.TraceOptions;
 import io.penstock.protocol.Subjects;
 
 /** A part of the server as a client of one account. */

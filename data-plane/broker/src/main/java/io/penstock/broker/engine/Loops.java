@@ -1,7 +1,7 @@
 package io.penstock.broker.engine;
 
 import io.netty.util.concurrent.SingleThreadEventExecutor;
-import io.penstock.broker.BrokerOptions;
+import io.penstock.broker.options.BrokerOptions;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.internal.ContextInternal;

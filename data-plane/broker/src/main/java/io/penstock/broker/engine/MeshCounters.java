@@ -1,6 +1,6 @@
 package io.penstock.broker.engine;
 
-import io.penstock.broker.TrafficStats;
+import io.penstock.broker.metering.TrafficStats;
 import io.penstock.broker.route.RouteTotals;
 import java.util.concurrent.atomic.LongAdder;
 

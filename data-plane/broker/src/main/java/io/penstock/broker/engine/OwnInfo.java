@@ -1,6 +1,6 @@
 package io.penstock.broker.engine;
 
-import io.penstock.broker.BrokerOptions;
+import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.RouteInfo;
 import java.net.InetSocketAddress;

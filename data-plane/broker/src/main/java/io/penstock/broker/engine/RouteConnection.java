@@ -2,7 +2,7 @@ package io.penstock.broker.engine;
 
 import io.netty.channel.Channel;
 import io.penstock.broker.ClosedReason;
-import io.penstock.broker.TraceOptions;
+import io.penstock.broker.options.TraceOptions;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.RouteAddress;
 import io.penstock.broker.route.RouteInfo;

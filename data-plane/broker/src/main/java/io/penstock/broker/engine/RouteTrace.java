@@ -1,6 +1,6 @@
 package io.penstock.broker.engine;
 
-import io.penstock.broker.TraceOptions;
+import io.penstock.broker.options.TraceOptions;
 import io.penstock.broker.route.RouteParser;
 import java.nio.charset.StandardCharsets;
 

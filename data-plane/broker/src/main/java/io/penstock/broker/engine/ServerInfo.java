@@ -1,10 +1,10 @@
 package io.penstock.broker.engine;
 
-import io.penstock.broker.BrokerOptions;
 import io.penstock.broker.ConnectionInfo;
 import io.penstock.broker.ConnectionType;
-import io.penstock.broker.TlsOptions;
-import io.penstock.broker.WebSocketOptions;
+import io.penstock.broker.options.BrokerOptions;
+import io.penstock.broker.options.WebSocketOptions;
+import io.penstock.broker.tls.TlsOptions;
 import java.net.InetSocketAddress;
 
 /** Puts together what a connection is told about the server. */

@@ -7,7 +7,7 @@ import io.penstock.broker.ConnectionSnapshot;
 import io.penstock.broker.InterestStats;
 import io.penstock.broker.Subscription;
 import io.penstock.broker.SubscriptionSnapshot;
-import io.penstock.broker.TrafficStats;
+import io.penstock.broker.metering.TrafficStats;
 import io.penstock.broker.route.RouteTotals;
 import java.time.Instant;
 import java.util.Collection;

@@ -1,9 +1,9 @@
 package io.penstock.broker.engine;
 
 import io.netty.handler.ssl.SslHandler;
-import io.penstock.broker.TlsOptions;
 import io.penstock.broker.tls.Authorities;
 import io.penstock.broker.tls.TlsEndpoint;
+import io.penstock.broker.tls.TlsOptions;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Set;

@@ -28,7 +28,7 @@ import io.penstock.broker.ClosedReason;
 import io.penstock.broker.ConnectionInfo;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.ConnectionType;
-import io.penstock.broker.WebSocketOptions;
+import io.penstock.broker.options.WebSocketOptions;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;

@@ -1,6 +1,6 @@
 package io.penstock.broker.route;
 
-import io.penstock.broker.TlsOptions;
+import io.penstock.broker.tls.TlsOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;

@@ -1,6 +1,6 @@
 package io.penstock.broker.route;
 
-import io.penstock.broker.auth.CertificateNames;
+import io.penstock.broker.tls.CertificateNames;
 import io.penstock.broker.tls.TlsEndpoint;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;

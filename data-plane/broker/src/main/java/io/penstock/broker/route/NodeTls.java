@@ -2,9 +2,9 @@ package io.penstock.broker.route;
 
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
-import io.penstock.broker.TlsOptions;
 import io.penstock.broker.tls.Authorities;
 import io.penstock.broker.tls.TlsEndpoint;
+import io.penstock.broker.tls.TlsOptions;
 import java.security.cert.X509Certificate;
 import java.util.Set;
 import javax.net.ssl.SSLPeerUnverifiedException;

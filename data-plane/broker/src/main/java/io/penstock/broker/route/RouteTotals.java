@@ -1,6 +1,6 @@
 package io.penstock.broker.route;
 
-import io.penstock.broker.TrafficStats;
+import io.penstock.broker.metering.TrafficStats;
 
 /**
  * All routes together, since start.

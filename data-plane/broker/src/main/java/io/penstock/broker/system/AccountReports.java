@@ -7,7 +7,7 @@ import io.penstock.broker.AccountRegistry;
 import io.penstock.broker.Broker;
 import io.penstock.broker.InterestStats;
 import io.penstock.broker.Subscription;
-import io.penstock.broker.TrafficStats;
+import io.penstock.broker.metering.TrafficStats;
 import io.penstock.broker.resolver.AccountDirectory;
 import io.penstock.broker.resolver.LoadedAccount;
 import io.penstock.broker.sharing.ExportSpec;

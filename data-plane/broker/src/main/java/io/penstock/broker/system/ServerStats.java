@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.Broker;
 import io.penstock.broker.BrokerStats;
-import io.penstock.broker.TrafficStats;
+import io.penstock.broker.metering.TrafficStats;
 import io.penstock.broker.route.RouteSnapshot;
 import java.io.IOException;
 import java.nio.file.Files;

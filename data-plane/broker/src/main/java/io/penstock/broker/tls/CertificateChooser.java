@@ -1,6 +1,5 @@
 package io.penstock.broker.tls;
 
-import io.penstock.broker.auth.CertificateNames;
 import java.net.Socket;
 import java.security.Principal;
 import java.security.PrivateKey;

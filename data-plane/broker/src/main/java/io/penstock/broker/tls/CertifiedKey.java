@@ -1,6 +1,5 @@
 package io.penstock.broker.tls;
 
-import io.penstock.broker.TlsOptions;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;

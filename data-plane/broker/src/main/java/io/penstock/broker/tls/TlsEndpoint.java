@@ -1,7 +1,6 @@
 package io.penstock.broker.tls;
 
 import io.netty.handler.ssl.SslHandler;
-import io.penstock.broker.TlsOptions;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

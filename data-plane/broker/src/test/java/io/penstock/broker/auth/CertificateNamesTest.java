@@ -2,6 +2,7 @@ package io.penstock.broker.auth;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.broker.tls.CertificateNames;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;

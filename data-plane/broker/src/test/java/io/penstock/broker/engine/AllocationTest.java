@@ -3,7 +3,7 @@ package io.penstock.broker.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
-import io.penstock.broker.BrokerOptions;
+import io.penstock.broker.options.BrokerOptions;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;

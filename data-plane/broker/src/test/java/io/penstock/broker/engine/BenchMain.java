@@ -1,9 +1,9 @@
 package io.penstock.broker.engine;
 
 import io.penstock.broker.Broker;
-import io.penstock.broker.BrokerOptions;
 import io.penstock.broker.ServerIdentity;
-import io.penstock.broker.WebSocketOptions;
+import io.penstock.broker.options.BrokerOptions;
+import io.penstock.broker.options.WebSocketOptions;
 import java.util.concurrent.CountDownLatch;
 
 /** A bare broker for measurements: port, loops, transport. */

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.penstock.broker.Broker;
-import io.penstock.broker.TlsOptions;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.ClusterView;
 import io.penstock.broker.route.CompressionMode;
@@ -12,6 +11,7 @@ import io.penstock.broker.route.NodeDescription;
 import io.penstock.broker.route.RoundTripThresholds;
 import io.penstock.broker.route.RouteAddress;
 import io.penstock.broker.route.RouteSnapshot;
+import io.penstock.broker.tls.TlsOptions;
 import java.net.BindException;
 import java.net.InetAddress;
 import java.net.ServerSocket;

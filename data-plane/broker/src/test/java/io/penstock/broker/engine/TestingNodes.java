@@ -1,10 +1,10 @@
 package io.penstock.broker.engine;
 
 import io.penstock.broker.Broker;
-import io.penstock.broker.BrokerOptions;
-import io.penstock.broker.Brokers;
 import io.penstock.broker.ServerIdentity;
 import io.penstock.broker.UserLimits;
+import io.penstock.broker.node.Brokers;
+import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.RouteAddress;

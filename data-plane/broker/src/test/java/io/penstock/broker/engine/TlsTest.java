@@ -3,9 +3,9 @@ package io.penstock.broker.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.penstock.broker.BrokerOptions;
 import io.penstock.broker.ConnectionInfo;
-import io.penstock.broker.TlsOptions;
+import io.penstock.broker.options.BrokerOptions;
+import io.penstock.broker.tls.TlsOptions;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;

@@ -3,10 +3,10 @@ package io.penstock.broker.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.Broker;
-import io.penstock.broker.BrokerOptions;
 import io.penstock.broker.ConnectionKind;
-import io.penstock.broker.TraceOptions;
 import io.penstock.broker.UserLimits;
+import io.penstock.broker.options.BrokerOptions;
+import io.penstock.broker.options.TraceOptions;
 import io.penstock.broker.permission.Permissions;
 import java.io.IOException;
 import java.io.UncheckedIOException;

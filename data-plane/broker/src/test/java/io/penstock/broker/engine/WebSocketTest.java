@@ -3,9 +3,9 @@ package io.penstock.broker.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.broker.ConnectionType;
-import io.penstock.broker.TrustedProxies;
 import io.penstock.broker.UserLimits;
-import io.penstock.broker.WebSocketOptions;
+import io.penstock.broker.options.TrustedProxies;
+import io.penstock.broker.options.WebSocketOptions;
 import io.penstock.broker.permission.Permissions;
 import java.io.ByteArrayOutputStream;
 import java.net.InetAddress;

@@ -1,12 +1,12 @@
 package io.penstock.broker.testing;
 
 import io.penstock.broker.Broker;
-import io.penstock.broker.BrokerOptions;
-import io.penstock.broker.Brokers;
 import io.penstock.broker.ServerIdentity;
 import io.penstock.broker.auth.AccessControl;
 import io.penstock.broker.auth.AuthConfig;
 import io.penstock.broker.auth.AuthConfigException;
+import io.penstock.broker.node.Brokers;
+import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.RouteAddress;
 import io.penstock.claims.KeyType;

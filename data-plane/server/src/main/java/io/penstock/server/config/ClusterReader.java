@@ -1,6 +1,5 @@
 package io.penstock.server.config;
 
-import io.penstock.broker.TlsOptions;
 import io.penstock.broker.auth.PermissionsConfig;
 import io.penstock.broker.permission.SubjectPermission;
 import io.penstock.broker.route.CallerName;
@@ -9,6 +8,7 @@ import io.penstock.broker.route.CompressionMode;
 import io.penstock.broker.route.RoundTripThresholds;
 import io.penstock.broker.route.RouteAddress;
 import io.penstock.broker.route.RoutePermissions;
+import io.penstock.broker.tls.TlsOptions;
 import io.penstock.protocol.Subjects;
 import java.time.Duration;
 import java.util.ArrayList;

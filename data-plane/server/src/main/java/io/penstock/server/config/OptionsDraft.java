@@ -1,16 +1,16 @@
 package io.penstock.server.config;
 
-import io.penstock.broker.BrokerOptions;
-import io.penstock.broker.TlsOptions;
-import io.penstock.broker.WebSocketOptions;
 import io.penstock.broker.auth.AccountConfig;
 import io.penstock.broker.auth.AuthConfig;
 import io.penstock.broker.auth.AuthorizationConfig;
 import io.penstock.broker.auth.OperatorConfig;
 import io.penstock.broker.auth.PermissionsConfig;
 import io.penstock.broker.auth.UserConfig;
+import io.penstock.broker.options.BrokerOptions;
+import io.penstock.broker.options.WebSocketOptions;
 import io.penstock.broker.resolver.ResolverConfig;
 import io.penstock.broker.sharing.MappingConfig;
+import io.penstock.broker.tls.TlsOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.penstock.server.config;
 
-import io.penstock.broker.BrokerOptions;
 import io.penstock.broker.auth.AuthConfig;
+import io.penstock.broker.options.BrokerOptions;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

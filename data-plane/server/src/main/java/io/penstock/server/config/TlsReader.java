@@ -1,9 +1,9 @@
 package io.penstock.server.config;
 
-import io.penstock.broker.TlsOptions;
 import io.penstock.broker.tls.CertifiedKey;
 import io.penstock.broker.tls.CipherSuites;
 import io.penstock.broker.tls.PemFiles;
+import io.penstock.broker.tls.TlsOptions;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

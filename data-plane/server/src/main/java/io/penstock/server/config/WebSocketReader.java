@@ -1,9 +1,9 @@
 package io.penstock.server.config;
 
-import io.penstock.broker.TlsOptions;
-import io.penstock.broker.TrustedProxies;
-import io.penstock.broker.WebOrigin;
-import io.penstock.broker.WebSocketOptions;
+import io.penstock.broker.options.TrustedProxies;
+import io.penstock.broker.options.WebOrigin;
+import io.penstock.broker.options.WebSocketOptions;
+import io.penstock.broker.tls.TlsOptions;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

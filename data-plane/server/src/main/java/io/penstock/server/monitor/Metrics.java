@@ -2,7 +2,7 @@ package io.penstock.server.monitor;
 
 import io.penstock.broker.Account;
 import io.penstock.broker.BrokerStats;
-import io.penstock.broker.TrafficStats;
+import io.penstock.broker.metering.TrafficStats;
 import io.penstock.jetstream.StorageFigures;
 import io.penstock.server.metering.MeteringFigures;
 import java.util.Collection;

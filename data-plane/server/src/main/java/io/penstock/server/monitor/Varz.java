@@ -1,16 +1,16 @@
 package io.penstock.server.monitor;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.broker.BrokerOptions;
 import io.penstock.broker.BrokerStats;
 import io.penstock.broker.ServerIdentity;
-import io.penstock.broker.TlsOptions;
-import io.penstock.broker.TrafficStats;
-import io.penstock.broker.WebSocketOptions;
 import io.penstock.broker.auth.AuthConfig;
 import io.penstock.broker.auth.AuthorizationConfig;
+import io.penstock.broker.metering.TrafficStats;
+import io.penstock.broker.options.BrokerOptions;
+import io.penstock.broker.options.WebSocketOptions;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.RouteAddress;
+import io.penstock.broker.tls.TlsOptions;
 import io.penstock.server.config.ServerOptions;
 import io.penstock.server.json.Nodes;
 import java.net.InetSocketAddress;

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.Broker;
-import io.penstock.broker.BrokerOptions;
-import io.penstock.broker.Brokers;
 import io.penstock.broker.ServerIdentity;
 import io.penstock.broker.auth.AccessControl;
+import io.penstock.broker.node.Brokers;
+import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.system.AccountReports;
 import io.penstock.server.config.Configuration;
 import io.penstock.server.config.Flags;

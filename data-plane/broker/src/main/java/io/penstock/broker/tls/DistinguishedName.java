@@ -1,4 +1,4 @@
-package io.penstock.broker.auth;
+package io.penstock.broker.tls;
 
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,6 +1,7 @@
-package io.penstock.broker;
+package io.penstock.broker.options;
 
 import io.penstock.broker.route.ClusterOptions;
+import io.penstock.broker.tls.TlsOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

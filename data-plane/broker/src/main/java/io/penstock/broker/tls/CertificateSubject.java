@@ -1,6 +1,6 @@
-package io.penstock.broker.auth;
+package io.penstock.broker.tls;
 
-import io.penstock.broker.auth.DistinguishedName.Pair;
+import io.penstock.broker.tls.DistinguishedName.Pair;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.penstock.broker;
+package io.penstock.broker.metering;
 
 /**
  * Counters since start. "In" is what clients sent to the server.

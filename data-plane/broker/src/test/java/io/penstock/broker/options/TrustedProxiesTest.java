@@ -1,4 +1,4 @@
-package io.penstock.broker;
+package io.penstock.broker.options;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.penstock.broker;
+package io.penstock.broker.options;
 
 import io.netty.util.NetUtil;
 import java.math.BigInteger;

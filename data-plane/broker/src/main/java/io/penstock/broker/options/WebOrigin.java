@@ -1,4 +1,4 @@
-package io.penstock.broker;
+package io.penstock.broker.options;
 
 import java.util.Locale;
 import java.util.regex.Matcher;

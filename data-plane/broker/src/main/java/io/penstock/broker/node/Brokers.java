@@ -1,6 +1,9 @@
-package io.penstock.broker;
+package io.penstock.broker.node;
 
+import io.penstock.broker.Broker;
+import io.penstock.broker.ServerIdentity;
 import io.penstock.broker.engine.BrokerEngine;
+import io.penstock.broker.options.BrokerOptions;
 
 /** Makes brokers. */
 public final class Brokers {

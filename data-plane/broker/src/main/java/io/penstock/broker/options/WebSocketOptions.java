@@ -1,5 +1,6 @@
-package io.penstock.broker;
+package io.penstock.broker.options;
 
+import io.penstock.broker.tls.TlsOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.penstock.broker.auth;
+package io.penstock.broker.tls;
 
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;

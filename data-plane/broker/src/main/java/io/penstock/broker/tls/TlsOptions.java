@@ -1,4 +1,4 @@
-package io.penstock.broker;
+package io.penstock.broker.tls;
 
 import java.nio.file.Path;
 import java.time.Duration;
