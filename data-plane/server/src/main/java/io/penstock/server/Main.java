@@ -1,10 +1,10 @@
 package io.penstock.server;
 
 import io.penstock.broker.ServerIdentity;
-import io.penstock.server.config.ConfigException;
-import io.penstock.server.config.ConfigProblem;
 import io.penstock.server.config.Configuration;
 import io.penstock.server.config.Flags;
+import io.penstock.server.config.syntax.ConfigException;
+import io.penstock.server.config.syntax.ConfigProblem;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.PrintStream;

@@ -3,10 +3,10 @@ package io.penstock.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.penstock.server.config.ConfigException;
 import io.penstock.server.config.Configuration;
 import io.penstock.server.config.Flags;
 import io.penstock.server.config.ServerOptions;
+import io.penstock.server.config.syntax.ConfigException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;

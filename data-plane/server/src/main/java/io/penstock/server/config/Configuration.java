@@ -1,5 +1,10 @@
 package io.penstock.server.config;
 
+import io.penstock.server.config.syntax.ConfigDocument;
+import io.penstock.server.config.syntax.ConfigException;
+import io.penstock.server.config.syntax.ConfigParser;
+import io.penstock.server.config.syntax.ConfigProblem;
+import io.penstock.server.config.value.Problems;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;

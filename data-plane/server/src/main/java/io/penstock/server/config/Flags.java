@@ -1,5 +1,6 @@
 package io.penstock.server.config;
 
+import io.penstock.server.config.syntax.ConfigException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -1,5 +1,10 @@
 package io.penstock.server.config;
 
+import io.penstock.server.config.syntax.ConfigException;
+import io.penstock.server.config.syntax.ConfigValue;
+import io.penstock.server.config.value.BlockReader;
+import io.penstock.server.config.value.Problems;
+import io.penstock.server.config.value.Values;
 import io.penstock.storage.disk.StoreCipher;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -23,7 +28,7 @@ final class JetStreamReader extends BlockReader {
     static void read(ConfigValue value, OptionsDraft options, Problems problems) throws ConfigException {
         switch (value) {
             case ConfigValue.Flag flag -> options.jetStream = flag.value();
-            case ConfigValue.Text text -> options.jetStream = enabled(text);
+            case ConfigValue.Text text -> options.jetStream = Values.enabled(text);
             case ConfigValue.Block block -> {
                 JetStreamReader reader = new JetStreamReader(options, problems);
                 reader.readAll(block);
@@ -34,18 +39,6 @@ final class JetStreamReader extends BlockReader {
                 throw new ConfigException(
                         value.position(), "Expected map, bool or string to define JetStream, got " + value.kind());
         }
-    }
-
-    /** The words for on and off, also in account blocks. */
-    static boolean enabled(ConfigValue.Text text) throws ConfigException {
-        return switch (Values.lower(text.value())) {
-            case "enabled", "enable" -> true;
-            case "disabled", "disable" -> false;
-            default ->
-                throw new ConfigException(
-                        text.position(),
-                        "Expected 'enabled' or 'disabled' for string value, got '" + text.value() + "'");
-        };
     }
 
     @Override

@@ -2,6 +2,11 @@ package io.penstock.server.config;
 
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeys;
+import io.penstock.server.config.syntax.ConfigException;
+import io.penstock.server.config.syntax.ConfigValue;
+import io.penstock.server.config.value.BlockReader;
+import io.penstock.server.config.value.Problems;
+import io.penstock.server.config.value.Values;
 import java.time.Duration;
 
 /** Reads and checks the {@code metering} block. */

@@ -1,5 +1,14 @@
 package io.penstock.server.config;
 
+import io.penstock.server.config.account.AccountsReader;
+import io.penstock.server.config.account.MappingsReader;
+import io.penstock.server.config.syntax.ConfigDocument;
+import io.penstock.server.config.syntax.ConfigException;
+import io.penstock.server.config.syntax.ConfigValue;
+import io.penstock.server.config.syntax.Durations;
+import io.penstock.server.config.value.BlockReader;
+import io.penstock.server.config.value.Problems;
+import io.penstock.server.config.value.Values;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
@@ -237,7 +246,7 @@ final class OptionsReader extends BlockReader {
     private boolean access(String key, ConfigValue value) throws ConfigException {
         switch (key) {
             case "authorization" -> AuthorizationReader.read(value, options, problems);
-            case "accounts" -> AccountsReader.read(value, options, problems);
+            case "accounts" -> AccountsReader.read(value, options.accounts, problems);
             case "mappings", "maps" -> options.mappings.addAll(MappingsReader.read(value, problems));
             case "no_auth_user" -> options.noAuthUser = Values.text(value);
             case "system_account", "system" -> options.systemAccount = Values.text(value);

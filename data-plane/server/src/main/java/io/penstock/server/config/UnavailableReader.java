@@ -1,5 +1,9 @@
 package io.penstock.server.config;
 
+import io.penstock.server.config.syntax.ConfigException;
+import io.penstock.server.config.syntax.ConfigValue;
+import io.penstock.server.config.value.Problems;
+import io.penstock.server.config.value.Values;
 import java.util.Set;
 
 /**

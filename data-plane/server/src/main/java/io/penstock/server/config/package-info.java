@@ -1,5 +1,5 @@
 /**
- * The configuration language and the command line: from text to {@link io.penstock.server.config.ServerOptions}, with
- * every mistake reported at its place. No I/O but reading files.
+ * The command line and the server's blocks of the configuration, read into {@link
+ * io.penstock.server.config.ServerOptions} with every mistake reported at its position.
  */
 package io.penstock.server.config;

@@ -10,7 +10,7 @@ import io.penstock.broker.SubscriptionSnapshot;
 import io.penstock.broker.auth.AuthConfig;
 import io.penstock.broker.system.SystemRequest;
 import io.penstock.protocol.Subjects;
-import io.penstock.server.config.Durations;
+import io.penstock.server.config.syntax.Durations;
 import io.penstock.server.json.Nodes;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;

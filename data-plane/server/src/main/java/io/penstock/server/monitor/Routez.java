@@ -8,7 +8,7 @@ import io.penstock.broker.route.RoutePermissions;
 import io.penstock.broker.route.RouteSnapshot;
 import io.penstock.broker.route.RouteSnapshot.RouteInterest;
 import io.penstock.protocol.Subjects;
-import io.penstock.server.config.Durations;
+import io.penstock.server.config.syntax.Durations;
 import io.penstock.server.json.Nodes;
 import java.time.Duration;
 import java.time.Instant;

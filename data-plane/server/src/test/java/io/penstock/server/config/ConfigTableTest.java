@@ -2,6 +2,8 @@ package io.penstock.server.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.server.config.syntax.ConfigException;
+import io.penstock.server.config.syntax.ConfigProblem;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

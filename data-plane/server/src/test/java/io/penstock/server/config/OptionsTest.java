@@ -16,6 +16,8 @@ import io.penstock.broker.sharing.ExportConfig;
 import io.penstock.broker.sharing.ImportConfig;
 import io.penstock.broker.sharing.MappingConfig;
 import io.penstock.broker.sharing.ShareKind;
+import io.penstock.server.config.syntax.ConfigException;
+import io.penstock.server.config.syntax.ConfigProblem;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.penstock.server.config;
+package io.penstock.server.config.syntax;
 
 /**
  * A place in a configuration file.

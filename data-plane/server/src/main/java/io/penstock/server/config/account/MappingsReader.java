@@ -1,9 +1,15 @@
-package io.penstock.server.config;
+package io.penstock.server.config.account;
 
 import io.penstock.broker.sharing.MappingConfig;
 import io.penstock.protocol.InvalidTransformException;
 import io.penstock.protocol.SubjectMappings;
 import io.penstock.protocol.Subjects;
+import io.penstock.server.config.syntax.ConfigException;
+import io.penstock.server.config.syntax.ConfigValue;
+import io.penstock.server.config.syntax.Position;
+import io.penstock.server.config.value.BlockReader;
+import io.penstock.server.config.value.Problems;
+import io.penstock.server.config.value.Values;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,10 +18,10 @@ import java.util.Objects;
 import java.util.Set;
 
 /** Reads a {@code mappings} block: source subjects to one destination or several weighted ones. */
-final class MappingsReader {
+public final class MappingsReader {
     private MappingsReader() {}
 
-    static List<MappingConfig> read(ConfigValue value, Problems problems) throws ConfigException {
+    public static List<MappingConfig> read(ConfigValue value, Problems problems) throws ConfigException {
         List<MappingConfig> mappings = new ArrayList<>();
         for (Map.Entry<String, ConfigValue> entry :
                 Values.block("mappings", value).entries().entrySet()) {

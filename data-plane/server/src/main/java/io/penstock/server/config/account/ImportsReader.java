@@ -1,7 +1,13 @@
-package io.penstock.server.config;
+package io.penstock.server.config.account;
 
 import io.penstock.broker.sharing.ImportConfig;
 import io.penstock.broker.sharing.ShareKind;
+import io.penstock.server.config.syntax.ConfigException;
+import io.penstock.server.config.syntax.ConfigValue;
+import io.penstock.server.config.syntax.Position;
+import io.penstock.server.config.value.BlockReader;
+import io.penstock.server.config.value.Problems;
+import io.penstock.server.config.value.Values;
 import java.util.ArrayList;
 import java.util.List;
 

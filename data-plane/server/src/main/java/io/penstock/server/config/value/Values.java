@@ -1,5 +1,8 @@
-package io.penstock.server.config;
+package io.penstock.server.config.value;
 
+import io.penstock.server.config.syntax.ConfigException;
+import io.penstock.server.config.syntax.ConfigValue;
+import io.penstock.server.config.syntax.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -7,34 +10,34 @@ import java.util.Locale;
 import java.util.OptionalLong;
 
 /** Turns parsed values into the types the options have; a value of another kind is an error at its place. */
-final class Values {
+public final class Values {
     private Values() {}
 
     /** A host and a port; port -1 asks for a random one. */
-    record HostPort(String host, int port) {}
+    public record HostPort(String host, int port) {}
 
-    static String text(ConfigValue value) throws ConfigException {
+    public static String text(ConfigValue value) throws ConfigException {
         if (value instanceof ConfigValue.Text text) {
             return text.value();
         }
         throw mismatch("a string", value);
     }
 
-    static boolean flag(ConfigValue value) throws ConfigException {
+    public static boolean flag(ConfigValue value) throws ConfigException {
         if (value instanceof ConfigValue.Flag flag) {
             return flag.value();
         }
         throw mismatch("a boolean", value);
     }
 
-    static long whole(ConfigValue value) throws ConfigException {
+    public static long whole(ConfigValue value) throws ConfigException {
         if (value instanceof ConfigValue.Whole whole) {
             return whole.value();
         }
         throw mismatch("a whole number", value);
     }
 
-    static int small(String key, ConfigValue value) throws ConfigException {
+    public static int small(String key, ConfigValue value) throws ConfigException {
         long number = whole(value);
         if (number > Integer.MAX_VALUE || number < Integer.MIN_VALUE) {
             throw new ConfigException(value.position(), key + " value is too big");
@@ -42,7 +45,7 @@ final class Values {
         return (int) number;
     }
 
-    static int port(String key, ConfigValue value) throws ConfigException {
+    public static int port(String key, ConfigValue value) throws ConfigException {
         long number = whole(value);
         if (number < -1 || number > 65_535) {
             throw new ConfigException(value.position(), key + ": " + number + " is not a port (0 to 65535, -1 random)");
@@ -50,14 +53,14 @@ final class Values {
         return (int) number;
     }
 
-    static ConfigValue.Block block(String key, ConfigValue value) throws ConfigException {
+    public static ConfigValue.Block block(String key, ConfigValue value) throws ConfigException {
         if (value instanceof ConfigValue.Block block) {
             return block;
         }
         throw new ConfigException(value.position(), "Expected " + key + " to be a map, got " + value.kind());
     }
 
-    static List<ConfigValue> items(String key, ConfigValue value) throws ConfigException {
+    public static List<ConfigValue> items(String key, ConfigValue value) throws ConfigException {
         if (value instanceof ConfigValue.Items items) {
             return items.values();
         }
@@ -65,7 +68,7 @@ final class Values {
     }
 
     /** A string, or an array of strings. */
-    static List<String> texts(ConfigValue value) throws ConfigException {
+    public static List<String> texts(ConfigValue value) throws ConfigException {
         if (value instanceof ConfigValue.Items items) {
             List<String> texts = new ArrayList<>();
             for (ConfigValue item : items.values()) {
@@ -77,7 +80,7 @@ final class Values {
     }
 
     /** A duration; a bare number is seconds, which earns a warning because its unit is easily mistaken. */
-    static Duration duration(String key, ConfigValue value, Problems problems) throws ConfigException {
+    public static Duration duration(String key, ConfigValue value, Problems problems) throws ConfigException {
         if (value instanceof ConfigValue.Whole whole) {
             problems.warn(
                     value.position(),
@@ -92,7 +95,7 @@ final class Values {
     }
 
     /** A time-out: seconds with or without a fraction, or a duration. */
-    static Duration seconds(String key, ConfigValue value) throws ConfigException {
+    public static Duration seconds(String key, ConfigValue value) throws ConfigException {
         return switch (value) {
             case ConfigValue.Whole whole -> Duration.ofSeconds(whole.value());
             case ConfigValue.Decimal decimal -> Duration.ofNanos((long) (decimal.value() * 1e9));
@@ -109,7 +112,7 @@ final class Values {
     }
 
     /** A JetStream size: a whole number, or a string with one binary suffix. Empty when the string is. */
-    static OptionalLong storage(String key, ConfigValue value) throws ConfigException {
+    public static OptionalLong storage(String key, ConfigValue value) throws ConfigException {
         if (value instanceof ConfigValue.Whole whole) {
             return OptionalLong.of(whole.value());
         }
@@ -134,7 +137,7 @@ final class Values {
     }
 
     /** A port, or {@code host:port}; the host of {@code :port} is empty. */
-    static HostPort listen(ConfigValue value) throws ConfigException {
+    public static HostPort listen(ConfigValue value) throws ConfigException {
         if (value instanceof ConfigValue.Whole) {
             return new HostPort("", port("listen", value));
         }
@@ -160,7 +163,7 @@ final class Values {
     }
 
     /** A percentage, as a number or as {@code "40%"}. */
-    static int percent(String key, ConfigValue value, int least) throws ConfigException {
+    public static int percent(String key, ConfigValue value, int least) throws ConfigException {
         long number;
         try {
             number = value instanceof ConfigValue.Text text
@@ -179,7 +182,19 @@ final class Values {
         return (int) number;
     }
 
-    static String lower(String text) {
+    /** The words for on and off. */
+    public static boolean enabled(ConfigValue.Text text) throws ConfigException {
+        return switch (lower(text.value())) {
+            case "enabled", "enable" -> true;
+            case "disabled", "disable" -> false;
+            default ->
+                throw new ConfigException(
+                        text.position(),
+                        "Expected 'enabled' or 'disabled' for string value, got '" + text.value() + "'");
+        };
+    }
+
+    public static String lower(String text) {
         return text.toLowerCase(Locale.ROOT);
     }
 

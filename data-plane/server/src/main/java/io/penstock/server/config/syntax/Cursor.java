@@ -1,4 +1,4 @@
-package io.penstock.server.config;
+package io.penstock.server.config.syntax;
 
 /**
  * A read position in a text whose chars are the bytes of the file (ISO-8859-1), with line and column. {@link #END}

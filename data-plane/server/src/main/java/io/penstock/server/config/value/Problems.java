@@ -1,12 +1,16 @@
-package io.penstock.server.config;
+package io.penstock.server.config.value;
 
+import io.penstock.server.config.syntax.ConfigException;
+import io.penstock.server.config.syntax.ConfigProblem;
+import io.penstock.server.config.syntax.ConfigValue;
+import io.penstock.server.config.syntax.Position;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 
 /** Gathers what is wrong with a configuration, so that the user learns of everything at once. */
-final class Problems {
+public final class Problems {
     private final List<ConfigProblem> errors = new ArrayList<>();
     private final List<ConfigProblem> warnings = new ArrayList<>();
     private final Set<Position> variables;
@@ -16,67 +20,67 @@ final class Problems {
     /**
      * @param variables positions of keys that are only there for a variable to refer to
      */
-    Problems(Set<Position> variables) {
+    public Problems(Set<Position> variables) {
         this.variables = variables;
     }
 
     /** Notes where something was read, for what only all settings together can tell. */
-    void located(Object read, Position position) {
+    public void located(Object read, Position position) {
         places.put(read, position);
     }
 
     /** Where this very object was read, or null. */
-    Position placeOf(Object read) {
+    public Position placeOf(Object read) {
         return places.get(read);
     }
 
-    void error(Position position, String message) {
+    public void error(Position position, String message) {
         errors.add(new ConfigProblem(position, message));
     }
 
-    void error(String message) {
+    public void error(String message) {
         error(null, message);
     }
 
-    void addAll(ConfigException exception) {
+    public void addAll(ConfigException exception) {
         errors.addAll(exception.problems());
     }
 
     /** A likely mistake: the server starts, but {@code -t} fails. */
-    void warn(Position position, String message) {
+    public void warn(Position position, String message) {
         suspect = true;
         advise(position, message);
     }
 
     /** Something that the user should know of, and that does not fail {@code -t}. */
-    void advise(Position position, String message) {
+    public void advise(Position position, String message) {
         warnings.add(new ConfigProblem(position, message));
     }
 
-    boolean isSuspect() {
+    public boolean isSuspect() {
         return suspect;
     }
 
     /** A key nobody knows: an error, unless it only serves as a variable. */
-    void unknown(String key, ConfigValue value) {
+    public void unknown(String key, ConfigValue value) {
         if (!isVariable(value)) {
             error(value.position(), "unknown field \"" + key + "\"");
         }
     }
 
-    boolean isVariable(ConfigValue value) {
+    public boolean isVariable(ConfigValue value) {
         return variables.contains(value.position());
     }
 
     /** A key that is known, but whose feature this version does not have. */
-    void unavailable(String key, ConfigValue value, String feature) {
+    public void unavailable(String key, ConfigValue value, String feature) {
         error(
                 value.position(),
                 "\"" + key + "\": " + feature + " not available in this version; remove the setting to start without");
     }
 
     /** A setting that is accepted, so that files written for others work, but does nothing. */
-    void ignored(String key, ConfigValue value, String why) {
+    public void ignored(String key, ConfigValue value, String why) {
         advise(value.position(), "\"" + key + "\" is ignored: " + why);
     }
 
@@ -84,11 +88,11 @@ final class Problems {
         return errors;
     }
 
-    List<ConfigProblem> warnings() {
+    public List<ConfigProblem> warnings() {
         return warnings;
     }
 
-    void throwIfAny() throws ConfigException {
+    public void throwIfAny() throws ConfigException {
         if (!errors.isEmpty()) {
             throw new ConfigException(errors);
         }

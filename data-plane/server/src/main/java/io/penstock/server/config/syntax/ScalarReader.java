@@ -1,4 +1,4 @@
-package io.penstock.server.config;
+package io.penstock.server.config.syntax;
 
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

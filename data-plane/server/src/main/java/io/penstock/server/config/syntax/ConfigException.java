@@ -1,4 +1,4 @@
-package io.penstock.server.config;
+package io.penstock.server.config.syntax;
 
 import java.util.List;
 import java.util.stream.Collectors;
@@ -23,7 +23,7 @@ public final class ConfigException extends Exception {
     }
 
     /** Something is missing because of a problem that is reported already. */
-    static ConfigException alreadyReported() {
+    public static ConfigException alreadyReported() {
         return new ConfigException(List.of());
     }
 

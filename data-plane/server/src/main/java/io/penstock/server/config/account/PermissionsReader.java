@@ -1,13 +1,18 @@
-package io.penstock.server.config;
+package io.penstock.server.config.account;
 
 import io.penstock.broker.auth.PermissionsConfig;
 import io.penstock.protocol.Subjects;
+import io.penstock.server.config.syntax.ConfigException;
+import io.penstock.server.config.syntax.ConfigValue;
+import io.penstock.server.config.value.BlockReader;
+import io.penstock.server.config.value.Problems;
+import io.penstock.server.config.value.Values;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
 /** Reads a {@code permissions} block. */
-final class PermissionsReader extends BlockReader {
+public final class PermissionsReader extends BlockReader {
     private Lists publish = Lists.NONE;
     private Lists subscribe = Lists.NONE;
     private PermissionsConfig.Responses responses;
@@ -20,7 +25,7 @@ final class PermissionsReader extends BlockReader {
         static final Lists NONE = new Lists(List.of(), List.of());
     }
 
-    static PermissionsConfig read(ConfigValue value, Problems problems) throws ConfigException {
+    public static PermissionsConfig read(ConfigValue value, Problems problems) throws ConfigException {
         PermissionsReader reader = new PermissionsReader(problems);
         reader.readAll(Values.block("permissions", value));
         return new PermissionsConfig(

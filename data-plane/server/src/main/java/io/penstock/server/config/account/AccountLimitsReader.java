@@ -1,7 +1,12 @@
-package io.penstock.server.config;
+package io.penstock.server.config.account;
 
 import io.penstock.broker.auth.AccountConfig;
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.server.config.syntax.ConfigException;
+import io.penstock.server.config.syntax.ConfigValue;
+import io.penstock.server.config.value.BlockReader;
+import io.penstock.server.config.value.Problems;
+import io.penstock.server.config.value.Values;
 import java.util.Map;
 
 /** Reads what an account may use: its {@code limits} and its {@code jetstream} block. */
@@ -20,7 +25,7 @@ final class AccountLimitsReader {
     static JetStreamLimits jetStream(ConfigValue value, Problems problems) throws ConfigException {
         boolean enabled = switch (value) {
             case ConfigValue.Flag flag -> flag.value();
-            case ConfigValue.Text text -> JetStreamReader.enabled(text);
+            case ConfigValue.Text text -> Values.enabled(text);
             case ConfigValue.Block block -> true;
             default ->
                 throw new ConfigException(

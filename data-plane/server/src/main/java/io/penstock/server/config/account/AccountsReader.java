@@ -1,4 +1,4 @@
-package io.penstock.server.config;
+package io.penstock.server.config.account;
 
 import io.penstock.broker.auth.AccountConfig;
 import io.penstock.broker.auth.AuthConfig;
@@ -11,6 +11,12 @@ import io.penstock.broker.sharing.MappingConfig;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeys;
 import io.penstock.protocol.Subjects;
+import io.penstock.server.config.syntax.ConfigException;
+import io.penstock.server.config.syntax.ConfigValue;
+import io.penstock.server.config.syntax.Position;
+import io.penstock.server.config.value.BlockReader;
+import io.penstock.server.config.value.Problems;
+import io.penstock.server.config.value.Values;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -19,19 +25,20 @@ import java.util.Map;
 import java.util.Set;
 
 /** Reads the {@code accounts} block: a list of names, or a map. */
-final class AccountsReader {
-    private final OptionsDraft options;
+public final class AccountsReader {
+    private final List<AccountConfig> accounts;
     private final Problems problems;
     private final Map<String, List<ImportsReader.Located>> imports = new HashMap<>();
     private final Map<String, Position> positions = new HashMap<>();
 
-    private AccountsReader(OptionsDraft options, Problems problems) {
-        this.options = options;
+    private AccountsReader(List<AccountConfig> accounts, Problems problems) {
+        this.accounts = accounts;
         this.problems = problems;
     }
 
-    static void read(ConfigValue value, OptionsDraft options, Problems problems) throws ConfigException {
-        AccountsReader reader = new AccountsReader(options, problems);
+    /** Adds the accounts of the block to {@code accounts}. */
+    public static void read(ConfigValue value, List<AccountConfig> accounts, Problems problems) throws ConfigException {
+        AccountsReader reader = new AccountsReader(accounts, problems);
         switch (value) {
             case ConfigValue.Items items -> reader.names(items);
             case ConfigValue.Block block -> reader.blocks(block);
@@ -50,7 +57,7 @@ final class AccountsReader {
             if (!seen.add(name)) {
                 throw new ConfigException(item.position(), "Duplicate Account Entry: " + name);
             }
-            options.accounts.add(new AccountReader(problems).build(name));
+            accounts.add(new AccountReader(problems).build(name));
         }
     }
 
@@ -63,7 +70,7 @@ final class AccountsReader {
                 requireFree(entry.getKey(), entry.getValue().position());
                 AccountReader reader = new AccountReader(problems);
                 reader.readAll(Values.block("accounts entry", entry.getValue()));
-                options.accounts.add(reader.build(entry.getKey()));
+                accounts.add(reader.build(entry.getKey()));
                 imports.put(entry.getKey(), reader.imports);
                 positions.put(entry.getKey(), entry.getValue().position());
             } catch (ConfigException e) {
@@ -80,7 +87,7 @@ final class AccountsReader {
 
     private boolean isOffered(ImportConfig wanted, String importer) {
         String subject = Subjects.fromUtf8(wanted.subject());
-        return options.accounts.stream()
+        return accounts.stream()
                 .filter(account -> account.name().equals(wanted.account()))
                 .flatMap(account -> account.exports().stream())
                 .anyMatch(export -> export.kind() == wanted.kind()
@@ -96,8 +103,8 @@ final class AccountsReader {
 
     private void checkReferences() {
         Set<String> known = new LinkedHashSet<>();
-        options.accounts.forEach(account -> known.add(account.name()));
-        for (AccountConfig account : options.accounts) {
+        accounts.forEach(account -> known.add(account.name()));
+        for (AccountConfig account : accounts) {
             for (ExportConfig export : account.exports()) {
                 for (String importer : export.accounts()) {
                     if (!known.contains(importer)) {

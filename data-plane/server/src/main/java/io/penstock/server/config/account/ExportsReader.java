@@ -1,8 +1,14 @@
-package io.penstock.server.config;
+package io.penstock.server.config.account;
 
 import io.penstock.broker.sharing.ExportConfig;
 import io.penstock.broker.sharing.ShareKind;
 import io.penstock.protocol.Subjects;
+import io.penstock.server.config.syntax.ConfigException;
+import io.penstock.server.config.syntax.ConfigValue;
+import io.penstock.server.config.syntax.Position;
+import io.penstock.server.config.value.BlockReader;
+import io.penstock.server.config.value.Problems;
+import io.penstock.server.config.value.Values;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,19 +1,25 @@
-package io.penstock.server.config;
+package io.penstock.server.config.account;
 
 import io.penstock.broker.ConnectionType;
 import io.penstock.broker.auth.PermissionsConfig;
 import io.penstock.broker.auth.UserConfig;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeys;
+import io.penstock.server.config.syntax.ConfigException;
+import io.penstock.server.config.syntax.ConfigValue;
+import io.penstock.server.config.syntax.Position;
+import io.penstock.server.config.value.BlockReader;
+import io.penstock.server.config.value.Problems;
+import io.penstock.server.config.value.Values;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
 /** Reads a list of users. */
-final class UsersReader {
+public final class UsersReader {
     private UsersReader() {}
 
-    static List<UserConfig> read(ConfigValue value, Problems problems) throws ConfigException {
+    public static List<UserConfig> read(ConfigValue value, Problems problems) throws ConfigException {
         List<UserConfig> users = new ArrayList<>();
         for (ConfigValue item : Values.items("users field", value)) {
             try {

@@ -1,4 +1,4 @@
-package io.penstock.server.config;
+package io.penstock.server.config.syntax;
 
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
