@@ -151,13 +151,23 @@ final class TestingStoreFactory implements StoreFactory {
         }
 
         @Override
-        public long nextSequence(SubjectFilter filter, long fromSequence) {
-            return store.nextSequence(filter, fromSequence);
+        public long nextSequence(SubjectFilter filter, long fromSequence, long toSequence) {
+            return store.nextSequence(filter, fromSequence, toSequence);
         }
 
         @Override
-        public long lastSequence(SubjectFilter filter, long upToSequence) {
-            return store.lastSequence(filter, upToSequence);
+        public long sliceEnd(long fromSequence, int messages) {
+            return store.sliceEnd(fromSequence, messages);
+        }
+
+        @Override
+        public long memoryBytes() {
+            return store.memoryBytes();
+        }
+
+        @Override
+        public long lastSequence(SubjectFilter filter, long fromSequence, long toSequence) {
+            return store.lastSequence(filter, fromSequence, toSequence);
         }
 
         @Override
@@ -166,8 +176,13 @@ final class TestingStoreFactory implements StoreFactory {
         }
 
         @Override
-        public void subjects(SubjectFilter filter, BiPredicate<String, SubjectState> visitor) {
-            store.subjects(filter, visitor);
+        public String subjects(
+                SubjectFilter filter,
+                String prefix,
+                String after,
+                int most,
+                BiPredicate<String, SubjectState> visitor) {
+            return store.subjects(filter, prefix, after, most, visitor);
         }
 
         @Override
@@ -176,8 +191,8 @@ final class TestingStoreFactory implements StoreFactory {
         }
 
         @Override
-        public long pending(SubjectFilter filter, long fromSequence, boolean lastPerSubject) {
-            return store.pending(filter, fromSequence, lastPerSubject);
+        public long pending(SubjectFilter filter, long fromSequence, long toSequence, boolean lastPerSubject) {
+            return store.pending(filter, fromSequence, toSequence, lastPerSubject);
         }
 
         @Override
@@ -186,8 +201,8 @@ final class TestingStoreFactory implements StoreFactory {
         }
 
         @Override
-        public void deleted(LongPredicate visitor) {
-            store.deleted(visitor);
+        public void deleted(long fromSequence, long toSequence, LongPredicate visitor) {
+            store.deleted(fromSequence, toSequence, visitor);
         }
 
         @Override

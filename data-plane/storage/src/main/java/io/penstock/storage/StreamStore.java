@@ -95,16 +95,58 @@ public interface StreamStore extends AutoCloseable {
     StoredMessage next(SubjectFilter filter, long fromSequence);
 
     /** Sequence of the first message at or behind {@code fromSequence} that matches, 0 when there is none. */
-    long nextSequence(SubjectFilter filter, long fromSequence);
+    default long nextSequence(SubjectFilter filter, long fromSequence) {
+        return nextSequence(filter, fromSequence, Long.MAX_VALUE);
+    }
+
+    /** The first match in a range, both ends included; 0 when there is none. Costs at most the range's messages. */
+    long nextSequence(SubjectFilter filter, long fromSequence, long toSequence);
+
+    /**
+     * The end of a range that begins at {@code fromSequence} and holds {@code messages} messages, or the stream's last
+     * sequence when there are fewer. It depends only on what is held, so replicas agree on it.
+     */
+    long sliceEnd(long fromSequence, int messages);
 
     /** Sequence of the last message at or before {@code upToSequence} that matches, 0 when there is none. */
-    long lastSequence(SubjectFilter filter, long upToSequence);
+    default long lastSequence(SubjectFilter filter, long upToSequence) {
+        return lastSequence(filter, 0, upToSequence);
+    }
+
+    /** The last match in a range, both ends included; 0 when there is none. Costs at most the range's messages. */
+    long lastSequence(SubjectFilter filter, long fromSequence, long toSequence);
+
+    /** Whether the message is held and no later one has its subject. */
+    default boolean isLastOfSubject(long sequence) {
+        String name = subjectOf(sequence);
+        SubjectState held = name == null ? null : subject(name);
+        return held != null && held.lastSequence() == sequence;
+    }
 
     /** The state of one literal subject, or null when no message of it is held. */
     SubjectState subject(String subject);
 
     /** Visits the subjects that match in the order of their bytes, until the visitor answers false. */
-    void subjects(SubjectFilter filter, BiPredicate<String, SubjectState> visitor);
+    default void subjects(SubjectFilter filter, BiPredicate<String, SubjectState> visitor) {
+        subjects(filter, "", null, Integer.MAX_VALUE, visitor);
+    }
+
+    /**
+     * Visits one page of the subjects that match and begin with {@code prefix}, in the order of their bytes. The visitor
+     * must not change the store. Where {@code mostScanned} ends a page may differ between replicas.
+     *
+     * @param prefix plain text; empty for all
+     * @param after the page begins behind this subject, which need not be held; null for the first page
+     * @param mostScanned how many index entries are looked at, whether they match or not
+     * @param visitor answers false to end the page with this subject
+     * @return {@code after} for the next page, or null at the end
+     */
+    String subjects(
+            SubjectFilter filter,
+            String prefix,
+            String after,
+            int mostScanned,
+            BiPredicate<String, SubjectState> visitor);
 
     /** Visits, in rising order, the last message of each matching subject at or before {@code upToSequence}. */
     void lastPerSubject(SubjectFilter filter, long upToSequence, LongPredicate visitor);
@@ -113,13 +155,26 @@ public interface StreamStore extends AutoCloseable {
      * How many held messages at or behind {@code fromSequence} match; with {@code lastPerSubject}, only those that are
      * the last of their subject.
      */
-    long pending(SubjectFilter filter, long fromSequence, boolean lastPerSubject);
+    default long pending(SubjectFilter filter, long fromSequence, boolean lastPerSubject) {
+        return pending(filter, fromSequence, Long.MAX_VALUE, lastPerSubject);
+    }
+
+    /**
+     * The same for a range, both ends included. Costs at most the range's messages. The last of a subject is the last in
+     * the stream, not in the range.
+     */
+    long pending(SubjectFilter filter, long fromSequence, long toSequence, boolean lastPerSubject);
 
     /** The first sequence whose message was stored at or after this time; last + 1 when there is none. */
     long sequenceAt(long timestampNanos);
 
     /** Visits the missing sequences between first and last in rising order, until the visitor answers false. */
-    void deleted(LongPredicate visitor);
+    default void deleted(LongPredicate visitor) {
+        deleted(0, Long.MAX_VALUE, visitor);
+    }
+
+    /** The same for a range, both ends included. */
+    void deleted(long fromSequence, long toSequence, LongPredicate visitor);
 
     /**
      * Removes one message.
@@ -138,6 +193,30 @@ public interface StreamStore extends AutoCloseable {
      * @return how many were removed
      */
     long purge(SubjectFilter filter, long belowSequence, long keep);
+
+    /** Removes the matches in a range, both ends included; answers how many. Costs at most the range's messages. */
+    default long purgeRange(SubjectFilter filter, long fromSequence, long toSequence) {
+        long removed = 0;
+        for (long sequence = nextSequence(filter, fromSequence, toSequence);
+                sequence != 0;
+                sequence = nextSequence(filter, sequence + 1, toSequence)) {
+            remove(sequence, false);
+            removed++;
+        }
+        return removed;
+    }
+
+    /**
+     * Null when {@link #load} would neither wait for the disk nor decompress. Otherwise a task for any thread that reads
+     * the message, and those behind it for a reader that goes in order, into a bounded cache. Call {@code load} after
+     * the task without asking again: the task never throws, and {@code load} reports what is wrong.
+     */
+    default Runnable prefetch(long sequence) {
+        return null;
+    }
+
+    /** Heap that this store holds beyond the node's shared index memory. Constant time; differs between replicas. */
+    long memoryBytes();
 
     /** Index of the last log entry contained in the durable checkpoint the store was opened from or has written since. */
     long checkpointIndex();

@@ -178,13 +178,32 @@ abstract class BlockStore implements StreamStore {
     }
 
     @Override
-    public long nextSequence(SubjectFilter filter, long fromSequence) {
-        return search.next(filter, fromSequence);
+    public long nextSequence(SubjectFilter filter, long fromSequence, long toSequence) {
+        long found = search.next(filter, fromSequence);
+        return found > toSequence ? 0 : found;
     }
 
     @Override
-    public long lastSequence(SubjectFilter filter, long upToSequence) {
-        return search.last(filter, upToSequence);
+    public long sliceEnd(long fromSequence, int count) {
+        long end = fromSequence - 1;
+        for (int i = 0; i < count; i++) {
+            end = search.nextLive(end + 1);
+            if (end == 0) {
+                return last;
+            }
+        }
+        return end;
+    }
+
+    @Override
+    public long memoryBytes() {
+        return 1024 + subjects.size() * 250L;
+    }
+
+    @Override
+    public long lastSequence(SubjectFilter filter, long fromSequence, long toSequence) {
+        long found = search.last(filter, toSequence);
+        return found < fromSequence ? 0 : found;
     }
 
     @Override
@@ -199,8 +218,14 @@ abstract class BlockStore implements StreamStore {
     }
 
     @Override
-    public void subjects(SubjectFilter filter, BiPredicate<String, SubjectState> visitor) {
-        subjects.visit(filter, subject -> visitor.test(subject.name, stateOf(subject)));
+    public String subjects(
+            SubjectFilter filter,
+            String prefix,
+            String after,
+            int mostScanned,
+            BiPredicate<String, SubjectState> visitor) {
+        return subjects.page(
+                filter, prefix, after, mostScanned, subject -> visitor.test(subject.name, stateOf(subject)));
     }
 
     @Override
@@ -213,8 +238,9 @@ abstract class BlockStore implements StreamStore {
     }
 
     @Override
-    public long pending(SubjectFilter filter, long fromSequence, boolean lastPerSubject) {
-        return search.pending(filter, fromSequence, lastPerSubject);
+    public long pending(SubjectFilter filter, long fromSequence, long toSequence, boolean lastPerSubject) {
+        long beyond = toSequence >= last ? 0 : search.pending(filter, toSequence + 1, lastPerSubject);
+        return Math.max(0, search.pending(filter, fromSequence, lastPerSubject) - beyond);
     }
 
     @Override
@@ -223,8 +249,8 @@ abstract class BlockStore implements StreamStore {
     }
 
     @Override
-    public void deleted(LongPredicate visitor) {
-        search.deleted(visitor);
+    public void deleted(long fromSequence, long toSequence, LongPredicate visitor) {
+        search.deleted(sequence -> sequence < fromSequence || (sequence <= toSequence && visitor.test(sequence)));
     }
 
     @Override

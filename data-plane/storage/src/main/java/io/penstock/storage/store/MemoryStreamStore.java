@@ -31,6 +31,11 @@ public final class MemoryStreamStore extends BlockStore {
     }
 
     @Override
+    public long memoryBytes() {
+        return super.memoryBytes() + bytes + messages * 64;
+    }
+
+    @Override
     Block blockFor(long sequence, int subjectLength, int bodyLength) {
         Block newest = blocks.isEmpty() ? null : blocks.getLast();
         if (newest == null || !takesMore(newest) || sequence - newest.base >= Block.MAX_SPAN) {

@@ -32,6 +32,11 @@ public record StoreOptions(
         return Math.min(PackedFormat.MOST_BLOCK / 2, segmentBytes / 4);
     }
 
+    /** Options with this much memory for indexes. Make them once a node and give them to every directory. */
+    public StoreOptions withIndexBytes(long bytes) {
+        return new StoreOptions(segmentBytes, flushBytes, tailBytes, bytes, openFiles, listedMessages);
+    }
+
     public StoreOptions withSegmentBytes(int bytes) {
         return new StoreOptions(bytes, flushBytes, tailBytes, indexBytes, openFiles, listedMessages);
     }

@@ -77,6 +77,24 @@ final class SubjectIndex {
         return true;
     }
 
+    /** Visits one page; answers the last subject looked at, or null at the end. */
+    String page(SubjectFilter filter, String prefix, String after, int mostScanned, Predicate<Subject> visitor) {
+        String common = commonPrefix(filter);
+        String start = common.length() > prefix.length() ? common : prefix;
+        boolean resumes = after != null && after.compareTo(start) >= 0;
+        int left = mostScanned;
+        for (Subject subject :
+                ordered.tailMap(resumes ? after : start, !resumes).values()) {
+            if (!subject.name.startsWith(prefix) || !subject.name.startsWith(common)) {
+                return null;
+            }
+            if ((filter.matches(subject.name) && !visitor.test(subject)) || --left <= 0) {
+                return subject.name;
+            }
+        }
+        return null;
+    }
+
     /** The whole tokens, each with its dot, that all patterns begin with. */
     static String commonPrefix(SubjectFilter filter) {
         String common = null;
