@@ -1,8 +1,9 @@
 package io.penstock.jetstream;
 
 import io.penstock.consensus.RaftEngine;
-import io.penstock.jetstream.runtime.ClusterMember;
-import io.penstock.jetstream.runtime.Host;
+import io.penstock.jetstream.host.ClusterMember;
+import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.node.PlacementGroups;
 import io.penstock.storage.disk.Disk;
 import io.penstock.storage.journal.Journal;
 import java.nio.file.Path;
@@ -18,5 +19,5 @@ public interface ClusterJoin {
     RaftEngine raft(Journal journal, Disk disk, Path directory);
 
     /** Makes the node's part of the metadata. */
-    ClusterMember member(Host host, PlacementGroups groups, RaftEngine raft);
+    ClusterMember member(GroupHost host, PlacementGroups groups, RaftEngine raft);
 }

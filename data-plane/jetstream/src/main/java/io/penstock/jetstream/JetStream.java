@@ -7,16 +7,21 @@ import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.consensus.CheckpointPolicy;
 import io.penstock.consensus.RaftEngine;
 import io.penstock.consensus.ReplicatedLog;
-import io.penstock.jetstream.api.AccountPurge;
+import io.penstock.jetstream.account.Restrictions;
 import io.penstock.jetstream.api.JsApi;
-import io.penstock.jetstream.api.Reports;
+import io.penstock.jetstream.api.catalog.AccountPurge;
 import io.penstock.jetstream.backup.Staging;
-import io.penstock.jetstream.runtime.AccountRuntime;
-import io.penstock.jetstream.runtime.ClusterMember;
-import io.penstock.jetstream.runtime.Engine;
-import io.penstock.jetstream.runtime.Host;
-import io.penstock.jetstream.runtime.RepairCounts;
-import io.penstock.jetstream.runtime.Restrictions;
+import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.jetstream.host.ClusterMember;
+import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.node.DiskRoom;
+import io.penstock.jetstream.node.NodeStorage;
+import io.penstock.jetstream.node.PlacementGroups;
+import io.penstock.jetstream.node.Reports;
+import io.penstock.jetstream.node.Scrubber;
+import io.penstock.jetstream.repair.RepairCounts;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.store.StoreDirectory;
 import java.nio.file.Path;
@@ -42,7 +47,7 @@ public final class JetStream implements AutoCloseable {
 
     private final JetStreamOptions options;
     private final NodeStorage storage;
-    private final Host host;
+    private final GroupHost host;
 
     /** The three of a cluster; null on a node alone. */
     private final RaftEngine raft;
@@ -57,7 +62,7 @@ public final class JetStream implements AutoCloseable {
     private JetStream(JetStreamOptions options, ClusterJoin join) {
         this.options = options;
         this.storage = new NodeStorage(options, join != null);
-        this.host = new Host(storage.loop, options, new Random(), new JsApi(options));
+        this.host = new GroupHost(storage.loop, options, new Random(), new JsApi(options));
         if (join == null) {
             raft = null;
             groups = null;
@@ -115,7 +120,7 @@ public final class JetStream implements AutoCloseable {
         Staging.clear(storage.disk, options.storeDirectory());
         try {
             onLoop(() -> {
-                        Engine solo = host.open(Host.SOLO, storage.log, storage.stores, storage.parts);
+                        HostedGroup solo = host.open(GroupHost.SOLO, storage.log, storage.stores, storage.parts);
                         storage.damage.of(solo);
                         solo.start();
                         if (member != null) {
@@ -238,7 +243,7 @@ public final class JetStream implements AutoCloseable {
         return ask(
                 () -> host.accounts().stream()
                         .filter(account -> !account.streams().isEmpty())
-                        .map(AccountRuntime::name)
+                        .map(HostedAccount::name)
                         .toList(),
                 List.of());
     }

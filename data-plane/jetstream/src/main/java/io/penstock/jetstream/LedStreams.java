@@ -1,10 +1,10 @@
 package io.penstock.jetstream;
 
-import io.penstock.jetstream.runtime.Engine;
-import io.penstock.jetstream.runtime.Host;
-import io.penstock.jetstream.runtime.StreamRuntime;
+import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.stream.StreamLeader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -13,24 +13,24 @@ import java.util.concurrent.CompletableFuture;
 final class LedStreams {
     private static final int STREAMS_PER_TASK = 256;
 
-    private final Host host;
-    private final List<StreamRuntime> streams = new ArrayList<>();
+    private final GroupHost host;
+    private final List<StreamLeader> streams = new ArrayList<>();
     private final List<LedStream> measured = new ArrayList<>();
     private final CompletableFuture<List<LedStream>> done = new CompletableFuture<>();
 
-    private LedStreams(Host host) {
+    private LedStreams(GroupHost host) {
         this.host = host;
     }
 
     /** From any thread. */
-    static CompletableFuture<List<LedStream>> measure(Host host) {
+    static CompletableFuture<List<LedStream>> measure(GroupHost host) {
         LedStreams run = new LedStreams(host);
         host.loop().execute(run::begin);
         return run.done;
     }
 
     private void begin() {
-        for (Engine engine : host.engines()) {
+        for (HostedGroup engine : host.engines()) {
             streams.addAll(engine.led());
         }
         measureFrom(0);
@@ -39,7 +39,7 @@ final class LedStreams {
     private void measureFrom(int first) {
         int end = Math.min(streams.size(), first + STREAMS_PER_TASK);
         long now = host.loop().steady();
-        for (StreamRuntime stream : streams.subList(first, end)) {
+        for (StreamLeader stream : streams.subList(first, end)) {
             if (counts(stream)) {
                 StreamMachine machine = stream.machine();
                 long bytes = machine.store().bytes() * machine.config().numReplicas();
@@ -57,7 +57,7 @@ final class LedStreams {
      * The lease excludes a second leader, and the phase excludes the second copy of a stream that moves. An account that
      * is deleted or has lost JetStream cannot reach its files and does not pay for them.
      */
-    private static boolean counts(StreamRuntime stream) {
+    private static boolean counts(StreamLeader stream) {
         return stream.account().stream(stream.name()) == stream
                 && stream.account().client() != null
                 && stream.engine().leading()

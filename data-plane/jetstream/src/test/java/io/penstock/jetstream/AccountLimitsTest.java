@@ -9,8 +9,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.TestingMembers.Member;
 import io.penstock.jetstream.TestingNode.Message;
-import io.penstock.jetstream.runtime.AccountRuntime;
-import io.penstock.jetstream.runtime.Resources;
+import io.penstock.jetstream.account.Resources;
+import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.Map;
@@ -129,7 +129,7 @@ class AccountLimitsTest {
 
     private void refuses(StreamConfig config, long bytes, boolean refused) {
         Member leader = cluster.metaLeader();
-        AccountRuntime account = leader.host.account("A");
+        HostedAccount account = leader.host.account("A");
         if (refused) {
             assertThatThrownBy(() -> Resources.checkRestore(account, config, bytes))
                     .isInstanceOfSatisfying(

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.jetstream.TestingNode.Inbox;
 import io.penstock.jetstream.TestingNode.Message;
-import io.penstock.jetstream.runtime.StreamRuntime;
+import io.penstock.jetstream.config.BatchLimits;
+import io.penstock.jetstream.stream.StreamLeader;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -65,7 +66,7 @@ class BatchTest {
         assertThat(stream().waiting()).isZero();
     }
 
-    private StreamRuntime stream() {
+    private StreamLeader stream() {
         return node.stream("S");
     }
 

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.jetstream.TestingNodes.Node;
-import io.penstock.jetstream.runtime.Host;
-import io.penstock.jetstream.runtime.RepairCounts;
+import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.repair.RepairCounts;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.LostMessages;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -322,7 +322,7 @@ class DamagedCopyTest {
 
     @Test
     void aStreamWithOneReplicaMovesWithoutTheMessagesItCannotReadAndCountsThem() {
-        move(Host.SOLO + ":n1");
+        move(GroupHost.SOLO + ":n1");
         checkpoint();
         // The newest messages are read from memory as long as it runs.
         nodes.crash("n1", false);

@@ -2,9 +2,9 @@ package io.penstock.jetstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.jetstream.api.AccountPurge;
-import io.penstock.jetstream.runtime.Parts;
-import io.penstock.jetstream.runtime.Resources;
+import io.penstock.jetstream.account.Resources;
+import io.penstock.jetstream.api.catalog.AccountPurge;
+import io.penstock.jetstream.group.CheckpointParts;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -31,7 +31,7 @@ class DeletedAccountTest {
     @Test
     void itCanStillBePurged() {
         TestingInternalClient system = new TestingInternalClient("$SYS");
-        new AccountPurge(node.host, Parts.NONE, system).serve();
+        new AccountPurge(node.host, CheckpointParts.NONE, system).serve();
         system.publish("$JS.API.ACCOUNT.PURGE.A", null, new byte[0], new byte[0]);
         node.loop.runAll();
         node.crash();

@@ -2,7 +2,7 @@ package io.penstock.jetstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.jetstream.runtime.Waiter;
+import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.RestoredStream;
 import io.penstock.protocol.jetstream.JetStreamJson;

@@ -4,8 +4,9 @@ import static io.penstock.jetstream.TestingNodes.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.jetstream.api.JsApi;
-import io.penstock.jetstream.runtime.ApiCall;
-import io.penstock.jetstream.runtime.StreamRuntime;
+import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.stream.StreamLeader;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
@@ -17,14 +18,14 @@ class LateRequestTest {
     void whoLeadsOnlySinceARequestWasHeardLeavesItAlone() {
         nodes.create("S", "\"subjects\":[\"s.>\"]");
         nodes.publish("s.1", "x", "id");
-        StreamRuntime stream = nodes.stream("S");
+        StreamLeader stream = nodes.stream("S");
         purge(stream, stream.since() - 1);
         assertThat(messages()).isEqualTo(1);
         purge(stream, stream.since());
         assertThat(messages()).isZero();
     }
 
-    private void purge(StreamRuntime stream, long heard) {
+    private void purge(StreamLeader stream, long heard) {
         JetStreamOptions options =
                 JetStreamOptions.builder(Path.of("unused"), "any").build();
         new JsApi(options)

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.jetstream.TestingNode.Message;
-import io.penstock.jetstream.runtime.PeerViews;
+import io.penstock.jetstream.account.PeerViews;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.StreamSupport;

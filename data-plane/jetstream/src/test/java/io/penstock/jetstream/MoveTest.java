@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.jetstream.TestingNode.Message;
 import io.penstock.jetstream.TestingNodes.Inbox;
-import io.penstock.jetstream.runtime.AccountRuntime;
+import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.state.Phase;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.storage.StoredMessage;
@@ -242,7 +242,7 @@ class MoveTest {
         nodes.subjectsOnceMoved = List.of("s.1");
         nodes.lateness.put("n1", SECOND / 5);
         nodes.move("S", OTHER);
-        AccountRuntime target = nodes.nodes.get("n2").host.account("A");
+        HostedAccount target = nodes.nodes.get("n2").host.account("A");
         nodes.cluster.runUntil(
                 () -> target.stream("S") != null
                         && target.stream("S").machine().config().subjects().equals(List.of("s.1")),

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.jetstream.TestingNode.Inbox;
 import io.penstock.jetstream.TestingNode.Message;
-import io.penstock.jetstream.runtime.Restrictions;
+import io.penstock.jetstream.account.Restrictions;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -6,7 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.jetstream.TestingNode.Inbox;
 import io.penstock.jetstream.TestingNode.Message;
-import io.penstock.jetstream.runtime.Room;
+import io.penstock.jetstream.group.DiskSpace;
+import io.penstock.jetstream.node.DiskRoom;
 import io.penstock.storage.disk.TestingDisk;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
@@ -17,7 +18,7 @@ class RoomTest {
     private static final long LOOK = 25_000_000L;
 
     /** As the test says. */
-    private static final class Said implements Room {
+    private static final class Said implements DiskSpace {
         private boolean full;
         private boolean behind;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.jetstream.TestingNode.Inbox;
 import io.penstock.jetstream.TestingNode.Message;
-import io.penstock.jetstream.runtime.Waiter;
+import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.ByteWriter;
 import io.penstock.jetstream.state.ConsumerState;
 import io.penstock.jetstream.state.PendingSet;

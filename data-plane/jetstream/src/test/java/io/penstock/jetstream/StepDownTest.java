@@ -5,7 +5,7 @@ import static io.penstock.jetstream.TestingNodes.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.jetstream.runtime.StreamRuntime;
+import io.penstock.jetstream.stream.StreamLeader;
 import java.lang.ref.WeakReference;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -96,7 +96,7 @@ class StepDownTest {
 
     @Test
     void aLeaderThatSteppedDownKeepsNothingOfItsWorkOnAQuietStream() {
-        WeakReference<StreamRuntime> work = new WeakReference<>(nodes.awaitLeader().host.account("A").stream("S"));
+        WeakReference<StreamLeader> work = new WeakReference<>(nodes.awaitLeader().host.account("A").stream("S"));
         assertThat(work.refersTo(null)).isFalse();
 
         stream("{\"preferred\":\"n2\"}");

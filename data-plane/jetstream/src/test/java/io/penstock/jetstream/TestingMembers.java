@@ -11,14 +11,15 @@ import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.TestingCluster;
 import io.penstock.jetstream.TestingNode.Message;
 import io.penstock.jetstream.api.JsApi;
+import io.penstock.jetstream.assignment.GroupAssignment;
 import io.penstock.jetstream.cluster.ClusterNode;
 import io.penstock.jetstream.cluster.ClusterSettings;
 import io.penstock.jetstream.cluster.GroupHosting;
-import io.penstock.jetstream.runtime.Engine;
-import io.penstock.jetstream.runtime.GroupAssignment;
-import io.penstock.jetstream.runtime.GroupSnapshots;
-import io.penstock.jetstream.runtime.Host;
-import io.penstock.jetstream.runtime.Parts;
+import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.jetstream.group.CheckpointParts;
+import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.repair.GroupSnapshots;
 import io.penstock.storage.StorageMetrics;
 import io.penstock.storage.disk.TestingDisk;
 import io.penstock.storage.store.StoreDirectory;
@@ -49,7 +50,7 @@ final class TestingMembers {
     /** One node's present life. */
     final class Member {
         final String name;
-        final Host host;
+        final GroupHost host;
         final ClusterNode cluster;
         private final Hosted hosted;
 
@@ -62,7 +63,8 @@ final class TestingMembers {
                     .maxMemory(limits.memory())
                     .build();
             RaftEngine raft = nodes.engine(name);
-            host = new Host(nodes.loop(name), options, new Random(nodes.random().nextLong()), new JsApi(options));
+            host = new GroupHost(
+                    nodes.loop(name), options, new Random(nodes.random().nextLong()), new JsApi(options));
             hosted = new Hosted(this, raft);
             cluster = new ClusterNode(
                     host,
@@ -94,7 +96,7 @@ final class TestingMembers {
         }
 
         private void openSolo() {
-            nodes.loop(name).execute(() -> hosted.start(Host.SOLO, "solo-" + name, List.of(name)));
+            nodes.loop(name).execute(() -> hosted.start(GroupHost.SOLO, "solo-" + name, List.of(name)));
         }
     }
 
@@ -104,7 +106,7 @@ final class TestingMembers {
         private final RaftEngine raft;
         private final Map<String, RaftGroup> logs = new TreeMap<>();
         private final Map<String, Runnable> checkpoints = new TreeMap<>();
-        private Host host;
+        private GroupHost host;
 
         Hosted(Member member, RaftEngine raft) {
             this.member = member;
@@ -133,7 +135,7 @@ final class TestingMembers {
             GroupSnapshots snapshots = new GroupSnapshots(stores.transfer());
             RaftGroup log = raft.open(logName, nodes.loop(member.name), voters, snapshots);
             Set<Checkpointed> parts = new LinkedHashSet<>();
-            Engine engine = member.host.open(group, log, stores, new Parts() {
+            HostedGroup engine = member.host.open(group, log, stores, new CheckpointParts() {
                 @Override
                 public void add(Checkpointed part) {
                     parts.add(part);

@@ -9,12 +9,13 @@ import io.penstock.consensus.Checkpointed;
 import io.penstock.consensus.TestingGroupLoop;
 import io.penstock.consensus.TestingLog;
 import io.penstock.jetstream.api.JsApi;
-import io.penstock.jetstream.runtime.AccountRuntime;
-import io.penstock.jetstream.runtime.Engine;
-import io.penstock.jetstream.runtime.Host;
-import io.penstock.jetstream.runtime.Parts;
-import io.penstock.jetstream.runtime.Room;
-import io.penstock.jetstream.runtime.StreamRuntime;
+import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.jetstream.group.CheckpointParts;
+import io.penstock.jetstream.group.DiskSpace;
+import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.stream.StreamLeader;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -67,14 +68,14 @@ final class TestingNode {
     final Set<Checkpointed> parts = new LinkedHashSet<>();
     JetStreamOptions options = JetStreamOptions.builder(Path.of("unused"), "n1").build();
     JetStreamLimits limits = UNLIMITED;
-    Room room = Room.ENOUGH;
-    Host host;
-    Engine engine;
+    DiskSpace room = DiskSpace.ENOUGH;
+    GroupHost host;
+    HostedGroup engine;
     private int inbox;
 
     TestingNode start() {
         parts.clear();
-        Parts known = new Parts() {
+        CheckpointParts known = new CheckpointParts() {
             @Override
             public void add(Checkpointed part) {
                 parts.add(part);
@@ -86,12 +87,12 @@ final class TestingNode {
             }
 
             @Override
-            public Room room() {
+            public DiskSpace room() {
                 return room;
             }
         };
-        host = new Host(loop, options, new Random(1), new JsApi(options));
-        engine = host.open(Host.SOLO, log, stores, known);
+        host = new GroupHost(loop, options, new Random(1), new JsApi(options));
+        engine = host.open(GroupHost.SOLO, log, stores, known);
         engine.start();
         host.enable("A", client, limits);
         loop.runAll();
@@ -206,8 +207,8 @@ final class TestingNode {
         return json(request(subject, payload, headers));
     }
 
-    StreamRuntime stream(String name) {
-        for (AccountRuntime account : host.accounts()) {
+    StreamLeader stream(String name) {
+        for (HostedAccount account : host.accounts()) {
             if (account.stream(name) != null) {
                 return account.stream(name);
             }

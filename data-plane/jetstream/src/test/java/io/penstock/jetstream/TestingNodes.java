@@ -8,14 +8,16 @@ import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.TestingCluster;
 import io.penstock.jetstream.TestingNode.Message;
 import io.penstock.jetstream.api.JsApi;
-import io.penstock.jetstream.api.StreamConfigRules;
-import io.penstock.jetstream.runtime.Copies;
-import io.penstock.jetstream.runtime.Engine;
-import io.penstock.jetstream.runtime.GroupSnapshots;
-import io.penstock.jetstream.runtime.Host;
-import io.penstock.jetstream.runtime.Parts;
-import io.penstock.jetstream.runtime.StreamAssignment;
-import io.penstock.jetstream.runtime.StreamRuntime;
+import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.jetstream.config.StreamConfigRules;
+import io.penstock.jetstream.group.CheckpointParts;
+import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.node.DamagedStreams;
+import io.penstock.jetstream.repair.Copies;
+import io.penstock.jetstream.repair.GroupSnapshots;
+import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -54,10 +56,10 @@ final class TestingNodes {
     /** One node's present life. */
     final class Node {
         final String name;
-        final Host host;
+        final GroupHost host;
 
         /** Of the first group, as the log. */
-        final Engine engine;
+        final HostedGroup engine;
 
         final RaftGroup log;
         final List<Part> groups = new ArrayList<>();
@@ -67,14 +69,14 @@ final class TestingNodes {
             this.name = name;
             JetStreamOptions options =
                     JetStreamOptions.builder(Path.of("unused"), name).build();
-            host = new Host(cluster.loop(name), options, new Random(name.hashCode()), new JsApi(options));
+            host = new GroupHost(cluster.loop(name), options, new Random(name.hashCode()), new JsApi(options));
             view = new TestingView(TestingNodes.this, name);
             host.join(view, (call, tokens) -> false);
             host.reach((node, request) -> ask(name, node, request));
             List<String> all = List.copyOf(cluster.nodes());
             groups.add(new Part(this, GROUP, GROUP, all));
             groups.add(new Part(this, OTHER, OTHER, all));
-            groups.add(new Part(this, Host.SOLO, "solo-" + name, List.of(name)));
+            groups.add(new Part(this, GroupHost.SOLO, "solo-" + name, List.of(name)));
             engine = groups.getFirst().engine;
             log = groups.getFirst().log;
             host.serve();
@@ -90,7 +92,7 @@ final class TestingNodes {
 
     /** One group at one node. */
     final class Part {
-        final Engine engine;
+        final HostedGroup engine;
         final RaftGroup log;
         final StoreDirectory stores;
         final Set<Checkpointed> parts = new LinkedHashSet<>();
@@ -100,7 +102,7 @@ final class TestingNodes {
             stores = StoreDirectory.open(disks.get(node.name), Path.of("/js", group), SMALL, damage);
             GroupSnapshots snapshots = new GroupSnapshots(stores.transfer());
             log = cluster.engine(node.name).open(logName, cluster.loop(node.name), voters, snapshots);
-            engine = node.host.open(group, log, stores, new Parts() {
+            engine = node.host.open(group, log, stores, new CheckpointParts() {
                 @Override
                 public void add(Checkpointed part) {
                     parts.add(part);
@@ -364,9 +366,9 @@ final class TestingNodes {
     }
 
     /** The stream at work, wherever it is led; null when it is led nowhere. */
-    StreamRuntime stream(String name) {
+    StreamLeader stream(String name) {
         for (Node node : nodes.values()) {
-            StreamRuntime stream = node.host.account("A").stream(name);
+            StreamLeader stream = node.host.account("A").stream(name);
             if (stream != null && !router.isCutOff(node.name)) {
                 return stream;
             }

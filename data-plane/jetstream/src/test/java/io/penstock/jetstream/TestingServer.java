@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.storage.disk.Disk;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;

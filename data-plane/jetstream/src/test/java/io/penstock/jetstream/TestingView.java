@@ -1,8 +1,8 @@
 package io.penstock.jetstream;
 
-import io.penstock.jetstream.runtime.Assignments;
-import io.penstock.jetstream.runtime.Host;
-import io.penstock.jetstream.runtime.StreamAssignment;
+import io.penstock.jetstream.assignment.Assignments;
+import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.host.GroupHost;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.Collection;
 import java.util.List;
@@ -78,7 +78,7 @@ final class TestingView implements Assignments {
     public void moved(String account, String stream, long generation, long version) {
         StreamAssignment present = nodes.router.isCutOff(node) ? null : nodes.assignments.streams.get(stream);
         if (present != null && present.version() == version && !present.target().isEmpty()) {
-            int replicas = present.target().startsWith(Host.SOLO) ? 1 : 3;
+            int replicas = present.target().startsWith(GroupHost.SOLO) ? 1 : 3;
             StreamConfig config = present.config().toBuilder()
                     .numReplicas(replicas)
                     .subjects(nodes.subjectsOnceMoved == null ? present.config().subjects() : nodes.subjectsOnceMoved)

@@ -12,12 +12,12 @@ import io.penstock.consensus.link.TcpPeerLinks;
 import io.penstock.consensus.raft.RaftNode;
 import io.penstock.consensus.raft.RaftOptions;
 import io.penstock.jetstream.ClusterJoin;
-import io.penstock.jetstream.PlacementGroups;
 import io.penstock.jetstream.cluster.ClusterNode;
 import io.penstock.jetstream.cluster.ClusterReports;
 import io.penstock.jetstream.cluster.ClusterSettings;
-import io.penstock.jetstream.runtime.ClusterMember;
-import io.penstock.jetstream.runtime.Host;
+import io.penstock.jetstream.host.ClusterMember;
+import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.node.PlacementGroups;
 import io.penstock.server.config.JetStreamSettings;
 import io.penstock.server.config.ServerOptions;
 import io.penstock.server.log.ServerLog;
@@ -168,7 +168,7 @@ final class ClusterPart implements ClusterJoin {
     }
 
     @Override
-    public ClusterMember member(Host host, PlacementGroups groups, RaftEngine raft) {
+    public ClusterMember member(GroupHost host, PlacementGroups groups, RaftEngine raft) {
         String unique = options.jetStream().uniqueTag();
         ClusterSettings settings = new ClusterSettings(
                 name,

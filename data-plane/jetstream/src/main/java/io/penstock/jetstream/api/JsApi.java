@@ -2,15 +2,26 @@ package io.penstock.jetstream.api;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.ServerIdentity;
-import io.penstock.jetstream.JetStreamOptions;
-import io.penstock.jetstream.runtime.AccountRuntime;
-import io.penstock.jetstream.runtime.ApiCall;
-import io.penstock.jetstream.runtime.ClusterApi;
-import io.penstock.jetstream.runtime.Engine;
-import io.penstock.jetstream.runtime.Host;
-import io.penstock.jetstream.runtime.StreamAssignment;
-import io.penstock.jetstream.runtime.StreamRuntime;
+import io.penstock.jetstream.api.catalog.StreamChanges;
+import io.penstock.jetstream.api.consumer.ConsumerChanges;
+import io.penstock.jetstream.api.consumer.ConsumerRequests;
+import io.penstock.jetstream.api.request.DryRun;
+import io.penstock.jetstream.api.request.Responder;
+import io.penstock.jetstream.api.request.Views;
+import io.penstock.jetstream.api.stream.BackupRequests;
+import io.penstock.jetstream.api.stream.DirectGet;
+import io.penstock.jetstream.api.stream.LeaderRequests;
+import io.penstock.jetstream.api.stream.MessageRequests;
+import io.penstock.jetstream.api.stream.StreamRequests;
+import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.host.ClusterApi;
+import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.state.Headers;
+import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.InvalidJsonException;
@@ -27,7 +38,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Takes a request of the API to whoever answers it. Called on the loop. */
-public final class JsApi implements Host.ApiHandler {
+public final class JsApi implements GroupHost.ApiHandler {
     private static final Logger LOG = LoggerFactory.getLogger(JsApi.class);
     private static final Pattern EMPTY_OBJECT = Pattern.compile("[ \\t\\r\\n]*+\\{[ \\t\\r\\n]*+}[ \\t\\r\\n]*+");
 
@@ -120,9 +131,9 @@ public final class JsApi implements Host.ApiHandler {
         @Serial
         private static final long serialVersionUID = 1L;
 
-        private final transient Engine engine;
+        private final transient HostedGroup engine;
 
-        UnsureException(Engine engine) {
+        UnsureException(HostedGroup engine) {
             super(null, null, false, false);
             this.engine = engine;
         }
@@ -130,7 +141,7 @@ public final class JsApi implements Host.ApiHandler {
 
     /** Tells who asked for a stream, or for a change of it, how it went. */
     @Override
-    public void assigned(AccountRuntime account, StreamAssignment assignment, StreamRuntime stream, ApiError refused) {
+    public void assigned(HostedAccount account, StreamAssignment assignment, StreamLeader stream, ApiError refused) {
         StreamAssignment.Request request = assignment.request();
         ApiCall call = new ApiCall(
                 account,
@@ -264,7 +275,7 @@ public final class JsApi implements Host.ApiHandler {
     }
 
     /** Whether the request asks for a level of the API above ours. */
-    static boolean levelTooHigh(ApiCall call) {
+    public static boolean levelTooHigh(ApiCall call) {
         long level = Headers.requiredLevel(Headers.value(call.headers(), "Nats-Required-Api-Level"));
         return level < 0 || level > ServerIdentity.API_LEVEL;
     }
@@ -316,8 +327,8 @@ public final class JsApi implements Host.ApiHandler {
     // --- what the handlers share ----------------------------------------------------------------------------------
 
     /** The stream of this name; an error when there is none. */
-    static StreamRuntime stream(ApiCall call, String name) {
-        StreamRuntime stream = call.account().stream(name);
+    public static StreamLeader stream(ApiCall call, String name) {
+        StreamLeader stream = call.account().stream(name);
         boolean clustered = call.account().host().clustered();
         if (stream == null && !clustered) {
             throw JsError.STREAM_NOT_FOUND.raise();
@@ -335,13 +346,13 @@ public final class JsApi implements Host.ApiHandler {
     }
 
     /** Reads a body that may be left out: nothing, and what is no JSON object or array, reads as an empty object. */
-    static <T> T optional(ApiCall call, Class<T> type, boolean strict) throws InvalidJsonException {
+    public static <T> T optional(ApiCall call, Class<T> type, boolean strict) throws InvalidJsonException {
         byte[] body = isObject(call.body()) ? call.body() : new byte[] {'{', '}'};
         return JetStreamJson.read(body, type, strict);
     }
 
     /** Whether the body has something in it. */
-    static boolean isBlank(byte[] body) {
+    public static boolean isBlank(byte[] body) {
         for (byte b : body) {
             if (b != ' ' && b != '\t' && b != '\r' && b != '\n') {
                 return false;
@@ -360,7 +371,7 @@ public final class JsApi implements Host.ApiHandler {
     }
 
     /** Whether the body is nothing or an object without fields. */
-    static boolean isEmpty(byte[] body) {
+    public static boolean isEmpty(byte[] body) {
         return body.length == 0
                 || EMPTY_OBJECT
                         .matcher(new String(body, StandardCharsets.ISO_8859_1))
@@ -368,7 +379,7 @@ public final class JsApi implements Host.ApiHandler {
     }
 
     /** Sees to it that a request without a body has none. */
-    static void expectEmpty(ApiCall call) {
+    public static void expectEmpty(ApiCall call) {
         if (!isEmpty(call.body())) {
             throw JsError.NOT_EMPTY_REQUEST.raise();
         }

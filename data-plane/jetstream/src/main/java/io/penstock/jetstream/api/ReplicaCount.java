@@ -1,6 +1,6 @@
 package io.penstock.jetstream.api;
 
-import static io.penstock.jetstream.api.MetadataFlag.SINGLE_REPLICA;
+import static io.penstock.jetstream.config.MetadataFlag.SINGLE_REPLICA;
 
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.protocol.jetstream.JsError;
@@ -11,11 +11,11 @@ import io.penstock.protocol.jetstream.StreamConfig;
  * Applies an account's default and minimum number of replicas to a request. An existing stream keeps its own number:
  * programs declare their streams at each start, and must neither fail nor scale them because of the account's settings.
  */
-final class ReplicaCount {
+public final class ReplicaCount {
     private ReplicaCount() {}
 
     /** @param existing the stream's present configuration; null for a new stream */
-    static StreamConfig apply(JetStreamLimits limits, StreamConfig existing, StreamConfig asked) {
+    public static StreamConfig apply(JetStreamLimits limits, StreamConfig existing, StreamConfig asked) {
         int wanted = asked.numReplicas();
         int replicas = wanted < 0 ? wanted : of(limits, existing, asked);
         if (replicas > 1 && wanted <= 1 && limits.minReplicas() > 1 && asked.persistMode() == PersistMode.ASYNC) {

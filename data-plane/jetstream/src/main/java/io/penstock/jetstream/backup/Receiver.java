@@ -1,7 +1,7 @@
 package io.penstock.jetstream.backup;
 
 import io.penstock.broker.internal.InboundMessage;
-import io.penstock.jetstream.runtime.Room;
+import io.penstock.jetstream.group.DiskSpace;
 import io.penstock.jetstream.state.Headers;
 import io.penstock.protocol.jetstream.JsError;
 import java.io.IOException;
@@ -26,7 +26,7 @@ final class Receiver {
 
     private record Chunk(byte[] bytes, String reply) {}
 
-    private final Room room;
+    private final DiskSpace room;
     private final Consumer<String> acknowledge;
 
     /** Bytes of an archive, -1 for no limit. */
@@ -44,7 +44,7 @@ final class Receiver {
     /** The reply of the chunk that has no answer yet. */
     private volatile String lastReply;
 
-    Receiver(Room room, long most, Consumer<String> acknowledge) {
+    Receiver(DiskSpace room, long most, Consumer<String> acknowledge) {
         this.room = room;
         this.most = most;
         this.acknowledge = acknowledge;
@@ -67,7 +67,7 @@ final class Receiver {
         return total;
     }
 
-    Room room() {
+    DiskSpace room() {
         return room;
     }
 

@@ -1,12 +1,11 @@
 package io.penstock.jetstream.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.jetstream.runtime.AccountQuotas;
-import io.penstock.jetstream.runtime.AccountRuntime;
-import io.penstock.jetstream.runtime.Engine;
-import io.penstock.jetstream.runtime.Host;
-import io.penstock.jetstream.runtime.RestoreTarget;
-import io.penstock.jetstream.runtime.Waiter;
+import io.penstock.jetstream.account.AccountQuotas;
+import io.penstock.jetstream.group.Waiter;
+import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.state.ByteWriter;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.RestoredStream;
@@ -45,8 +44,8 @@ final class RestoreRun {
         void ended(ObjectNode info, ApiError error);
     }
 
-    private final AccountRuntime account;
-    private final Host host;
+    private final HostedAccount account;
+    private final GroupHost host;
     private final RestoreTarget target;
     private final Receiver receiver;
     private final Staging file;
@@ -61,7 +60,7 @@ final class RestoreRun {
     private AccountQuotas.Hold room = new AccountQuotas.Hold();
 
     RestoreRun(
-            AccountRuntime account,
+            HostedAccount account,
             RestoreTarget target,
             Receiver receiver,
             Staging file,
@@ -196,8 +195,8 @@ final class RestoreRun {
         }
     }
 
-    private Engine engine() {
-        Engine engine = host.engine(Host.SOLO);
+    private HostedGroup engine() {
+        HostedGroup engine = host.engine(GroupHost.SOLO);
         if (engine == null || !engine.leading() || !engine.writable()) {
             throw JsError.STORAGE_RESOURCES_EXCEEDED.raise();
         }
@@ -334,7 +333,7 @@ final class RestoreRun {
 
     /** What was brought in is of no use; on the loop. */
     private void removeHidden() {
-        Engine engine = host.engine(Host.SOLO);
+        HostedGroup engine = host.engine(GroupHost.SOLO);
         boolean there = hidden != null && engine != null && engine.streams().get(hidden.id()) == hidden;
         if (there && hidden.generation() == 0 && engine.writable()) {
             engine.propose(RecordType.STREAM_DELETE, hidden.id(), new byte[0], Waiter.NOBODY);

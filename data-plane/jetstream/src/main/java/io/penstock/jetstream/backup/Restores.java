@@ -4,11 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.EventIds;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
-import io.penstock.jetstream.runtime.AccountRuntime;
-import io.penstock.jetstream.runtime.ApiCall;
-import io.penstock.jetstream.runtime.Engine;
-import io.penstock.jetstream.runtime.Host;
-import io.penstock.jetstream.runtime.RestoreTarget;
+import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.state.Headers;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
@@ -61,9 +60,9 @@ public final class Restores {
      * @throws io.penstock.protocol.jetstream.JsException when it cannot begin
      */
     public void begin(ApiCall call, RestoreTarget target, Terms terms, Consumer<String> started, Answer answer) {
-        AccountRuntime account = call.account();
-        Host host = account.host();
-        Engine engine = host.engine(Host.SOLO);
+        HostedAccount account = call.account();
+        GroupHost host = account.host();
+        HostedGroup engine = host.engine(GroupHost.SOLO);
         target.check(0);
         if (!sessions.enter(account)) {
             throw JsError.STREAM_RESTORE.raise(Sessions.tooMany());

@@ -1,6 +1,6 @@
 package io.penstock.jetstream.backup;
 
-import io.penstock.jetstream.runtime.AccountRuntime;
+import io.penstock.jetstream.host.HostedAccount;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -13,7 +13,7 @@ public final class Sessions {
     private int all;
 
     /** Takes a place; false when there is none. */
-    boolean enter(AccountRuntime account) {
+    boolean enter(HostedAccount account) {
         if (all >= OF_NODE || byAccount.getOrDefault(account.name(), 0) >= OF_ACCOUNT) {
             return false;
         }
@@ -22,7 +22,7 @@ public final class Sessions {
         return true;
     }
 
-    void leave(AccountRuntime account) {
+    void leave(HostedAccount account) {
         all--;
         byAccount.computeIfPresent(account.name(), (name, count) -> count == 1 ? null : count - 1);
     }

@@ -3,7 +3,7 @@ package io.penstock.jetstream.backup;
 import io.penstock.broker.internal.EventIds;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
-import io.penstock.jetstream.runtime.AccountRuntime;
+import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.state.Headers;
 import io.penstock.protocol.Subjects;
 import io.penstock.storage.FrozenMessages;
@@ -45,7 +45,7 @@ public final class SnapshotRun {
         }
     }
 
-    private final AccountRuntime account;
+    private final HostedAccount account;
     private final InternalClient client;
     private final String stream;
     private final String route;
@@ -64,7 +64,7 @@ public final class SnapshotRun {
     private boolean subscribed;
 
     SnapshotRun(
-            AccountRuntime account,
+            HostedAccount account,
             String stream,
             SnapshotRequest request,
             FrozenMessages messages,

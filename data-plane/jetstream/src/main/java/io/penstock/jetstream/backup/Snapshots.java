@@ -1,11 +1,11 @@
 package io.penstock.jetstream.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.jetstream.runtime.AccountRuntime;
-import io.penstock.jetstream.runtime.ApiCall;
-import io.penstock.jetstream.runtime.StreamRuntime;
+import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.state.ConsumerState;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
@@ -37,11 +37,11 @@ public final class Snapshots {
      */
     public void begin(
             ApiCall call,
-            StreamRuntime stream,
+            StreamLeader stream,
             SnapshotRequest request,
             BiFunction<FrozenMessages, Integer, StreamStateInfo> show,
             Consumer<StreamStateInfo> answer) {
-        AccountRuntime account = call.account();
+        HostedAccount account = call.account();
         if (!sessions.enter(account)) {
             throw JsError.STREAM_SNAPSHOT.raise(Sessions.tooMany());
         }
@@ -80,7 +80,7 @@ public final class Snapshots {
     }
 
     /** What the log knows of a consumer; of one that is not kept there, what the leader knows. */
-    private static ConsumerState known(StreamRuntime stream, ConsumerState committed) {
+    private static ConsumerState known(StreamLeader stream, ConsumerState committed) {
         if (stream.machine().tracks(committed)) {
             return committed;
         }

@@ -2,9 +2,10 @@ package io.penstock.jetstream.cluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.jetstream.runtime.Engine;
-import io.penstock.jetstream.runtime.Host;
-import io.penstock.jetstream.runtime.StreamAssignment;
+import io.penstock.jetstream.api.cluster.StreamApi;
+import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -29,7 +30,7 @@ final class Adoption {
     private static final String REFUSED = "refused";
 
     private final ClusterSettings settings;
-    private final Host host;
+    private final GroupHost host;
     private final MetaMachine machine;
     private final StreamApi api;
     private final Peers peers;
@@ -40,7 +41,7 @@ final class Adoption {
     /** Reasons given before, so that each is told once. */
     private final Set<String> told = new HashSet<>();
 
-    Adoption(ClusterSettings settings, Host host, MetaMachine machine, StreamApi api, Peers peers) {
+    Adoption(ClusterSettings settings, GroupHost host, MetaMachine machine, StreamApi api, Peers peers) {
         this.settings = settings;
         this.host = host;
         this.machine = machine;
@@ -51,7 +52,7 @@ final class Adoption {
 
     /** Offers what the metadata does not have. */
     void step() {
-        Engine solo = host.engine(Host.SOLO);
+        HostedGroup solo = host.engine(GroupHost.SOLO);
         String leader = machine.leader();
         NodeEntry self = machine.state().node(settings.name());
         if (solo == null || leader.isEmpty() || self == null || self.state() != NodeEntry.State.MEMBER) {

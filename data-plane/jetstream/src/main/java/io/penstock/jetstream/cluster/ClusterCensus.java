@@ -3,13 +3,13 @@ package io.penstock.jetstream.cluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.jetstream.account.Census;
+import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.quota.Count;
 import io.penstock.jetstream.quota.Quota;
 import io.penstock.jetstream.quota.QuotaKey;
-import io.penstock.jetstream.runtime.AccountRuntime;
-import io.penstock.jetstream.runtime.Census;
-import io.penstock.jetstream.runtime.Host;
-import io.penstock.jetstream.runtime.StreamAssignment;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -32,12 +32,12 @@ final class ClusterCensus implements Census {
     private static final long CATCH_UP_NANOS = 5_000_000L;
     private static final int MAX_CATCH_UPS = 200;
 
-    private final Host host;
+    private final GroupHost host;
     private final MetaMachine machine;
     private final Peers peers;
     private final GroupUsage usage;
 
-    ClusterCensus(Host host, MetaMachine machine, Peers peers, GroupUsage usage) {
+    ClusterCensus(GroupHost host, MetaMachine machine, Peers peers, GroupUsage usage) {
         this.host = host;
         this.machine = machine;
         this.peers = peers;
@@ -46,14 +46,14 @@ final class ClusterCensus implements Census {
     }
 
     @Override
-    public List<StreamConfig> configs(AccountRuntime account) {
+    public List<StreamConfig> configs(HostedAccount account) {
         return machine.state().streams(account.name()).stream()
                 .map(StreamAssignment::config)
                 .toList();
     }
 
     @Override
-    public void count(AccountRuntime account, QuotaKey key, boolean reclaim, Consumer<Count> result) {
+    public void count(HostedAccount account, QuotaKey key, boolean reclaim, Consumer<Count> result) {
         ObjectNode question = Peers.question(QUESTION)
                 .put("account", account.name())
                 .put("resource", key.resource().name())
@@ -80,7 +80,7 @@ final class ClusterCensus implements Census {
     }
 
     private ObjectNode answer(ObjectNode question) {
-        AccountRuntime account = host.account(question.path("account").asText());
+        HostedAccount account = host.account(question.path("account").asText());
         QuotaKey key = new QuotaKey(
                 QuotaKey.Resource.valueOf(question.path("resource").asText()),
                 question.path("tier").asInt());
@@ -95,7 +95,7 @@ final class ClusterCensus implements Census {
     }
 
     /** The amounts of the streams led and followed here, by generation, and the groups led here. */
-    private ObjectNode streamsHere(AccountRuntime account, QuotaKey key) {
+    private ObjectNode streamsHere(HostedAccount account, QuotaKey key) {
         ObjectNode answer = JetStreamJson.object();
         ObjectNode led = answer.putObject("led");
         ObjectNode followed = answer.putObject("followed");
@@ -113,7 +113,7 @@ final class ClusterCensus implements Census {
         return answer;
     }
 
-    private Count sum(AccountRuntime account, QuotaKey key, List<JsonNode> others) {
+    private Count sum(HostedAccount account, QuotaKey key, List<JsonNode> others) {
         List<JsonNode> answers = new ArrayList<>(others);
         answers.add(streamsHere(account, key));
         Set<String> ledGroups = new HashSet<>();

@@ -6,13 +6,15 @@ import io.penstock.consensus.RaftEngine;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.ReplicatedLog.Role;
 import io.penstock.consensus.link.PeerLinks;
-import io.penstock.jetstream.runtime.ApiCall;
-import io.penstock.jetstream.runtime.ClusterMember;
-import io.penstock.jetstream.runtime.Engine;
-import io.penstock.jetstream.runtime.GroupAssignment;
-import io.penstock.jetstream.runtime.Host;
-import io.penstock.jetstream.runtime.RestoreTarget;
-import io.penstock.jetstream.runtime.StreamAssignment;
+import io.penstock.jetstream.api.cluster.StreamApi;
+import io.penstock.jetstream.api.cluster.SystemApi;
+import io.penstock.jetstream.assignment.GroupAssignment;
+import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.backup.RestoreTarget;
+import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.host.ClusterMember;
+import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -56,7 +58,7 @@ public final class ClusterNode implements ClusterMember {
     /** Every so many ticks accounts that could not be had are asked for again. */
     private static final int ACCOUNT_TICKS = 40;
 
-    private final Host host;
+    private final GroupHost host;
     private final GroupHosting groups;
     private final RaftEngine raft;
     private final PeerLinks links;
@@ -93,7 +95,7 @@ public final class ClusterNode implements ClusterMember {
      * @throws StorageException when the directory cannot be used
      */
     public ClusterNode(
-            Host host,
+            GroupHost host,
             GroupHosting groups,
             RaftEngine raft,
             PeerLinks links,
@@ -263,7 +265,7 @@ public final class ClusterNode implements ClusterMember {
     /** Hosts every group this node is to carry, and lets the engines look at their streams. */
     private void reassess() {
         new ArrayList<>(machine.state().groups().values()).forEach(this::host);
-        host.engines().forEach(Engine::reconcile);
+        host.engines().forEach(HostedGroup::reconcile);
     }
 
     private void host(GroupEntry group) {

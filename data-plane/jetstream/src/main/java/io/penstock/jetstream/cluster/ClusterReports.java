@@ -5,11 +5,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.Replica;
 import io.penstock.consensus.ReplicatedLog.Role;
-import io.penstock.jetstream.api.ClusterViews;
-import io.penstock.jetstream.runtime.Assignments;
-import io.penstock.jetstream.runtime.Engine;
-import io.penstock.jetstream.runtime.Host;
-import io.penstock.jetstream.runtime.StreamAssignment;
+import io.penstock.jetstream.api.request.ClusterViews;
+import io.penstock.jetstream.assignment.Assignments;
+import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.DesiredCluster;
 import io.penstock.protocol.jetstream.GoTime;
@@ -27,7 +27,7 @@ import java.util.zip.CRC32C;
 
 /** What monitoring shows of the cluster. Called on the loop. */
 public final class ClusterReports {
-    private final Host host;
+    private final GroupHost host;
     private final MetaMachine machine;
     private final GroupHosting groups;
     private final Nodes nodes;
@@ -35,7 +35,7 @@ public final class ClusterReports {
     private final Standing standing;
 
     ClusterReports(
-            Host host,
+            GroupHost host,
             MetaMachine machine,
             GroupHosting groups,
             Nodes nodes,
@@ -150,7 +150,7 @@ public final class ClusterReports {
         long streams = 0;
         long consumers = 0;
         long messages = 0;
-        for (Engine engine : host.engines()) {
+        for (HostedGroup engine : host.engines()) {
             for (StreamMachine stream : engine.streams().all()) {
                 StreamState state = stream.store().state();
                 boolean inMemory = stream.config().storage() == StorageType.MEMORY && !engine.replicated();
@@ -264,7 +264,7 @@ public final class ClusterReports {
     }
 
     private ObjectNode raft(String name, RaftGroup log, String systemAccount) {
-        Engine engine = host.engine(name);
+        HostedGroup engine = host.engine(name);
         long since = engine == null ? machine.leaderSince() : engine.leaderSince();
         List<Replica> replicas = log.replicas();
         long voters = replicas.stream().filter(Replica::voter).count();

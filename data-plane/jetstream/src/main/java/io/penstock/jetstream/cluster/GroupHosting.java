@@ -1,7 +1,7 @@
 package io.penstock.jetstream.cluster;
 
 import io.penstock.consensus.RaftGroup;
-import io.penstock.jetstream.runtime.GroupAssignment;
+import io.penstock.jetstream.assignment.GroupAssignment;
 import java.util.List;
 
 /** The groups of this node, to be opened and removed as the metadata wants it. Called on the loop. */

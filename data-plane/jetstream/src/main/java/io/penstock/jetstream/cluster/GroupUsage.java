@@ -1,11 +1,11 @@
 package io.penstock.jetstream.cluster;
 
+import io.penstock.jetstream.account.Resources;
+import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.quota.QuotaKey;
-import io.penstock.jetstream.runtime.Engine;
-import io.penstock.jetstream.runtime.Host;
-import io.penstock.jetstream.runtime.Resources;
-import io.penstock.jetstream.runtime.StreamAssignment;
-import io.penstock.jetstream.runtime.StreamRuntime;
+import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.HashMap;
@@ -18,26 +18,26 @@ import java.util.TreeMap;
  * What accounts use in each group, as a leader of it told last. It is kept by group, not by node: so a group counts once
  * whoever leads it, and goes on counting while nobody does. Owned by the loop.
  */
-final class GroupUsage {
+public final class GroupUsage {
     /** Leaders tell once a second: after this long a group is taken to have none. */
     private static final long SILENT_NANOS = 3_000_000_000L;
 
     private record Told(NodeStatus.Contents contents, long at) {}
 
-    private final Host host;
+    private final GroupHost host;
     private final Map<String, Told> told = new HashMap<>();
 
     /** The groups that removed nodes alone had. Such a node may run on, and tell of them. */
     private final Set<String> lost = new HashSet<>();
 
-    GroupUsage(Host host) {
+    GroupUsage(GroupHost host) {
         this.host = host;
     }
 
     /** What is in the groups led here. */
-    Map<String, NodeStatus.Contents> measure() {
+    public Map<String, NodeStatus.Contents> measure() {
         Map<String, NodeStatus.Contents> groups = new TreeMap<>();
-        for (Engine engine : host.engines()) {
+        for (HostedGroup engine : host.engines()) {
             if (engine.leading()) {
                 String name = engine.replicated()
                         ? engine.group()
@@ -48,9 +48,9 @@ final class GroupUsage {
         return groups;
     }
 
-    private static Map<String, Map<Integer, NodeStatus.Usage>> usage(Engine engine) {
+    private static Map<String, Map<Integer, NodeStatus.Usage>> usage(HostedGroup engine) {
         Map<String, Map<Integer, NodeStatus.Usage>> all = new TreeMap<>();
-        for (StreamRuntime stream : engine.led()) {
+        for (StreamLeader stream : engine.led()) {
             StreamConfig config = stream.machine().config();
             long bytes = stream.machine().store().state().bytes();
             boolean memory = config.storage() == StorageType.MEMORY;
@@ -65,7 +65,7 @@ final class GroupUsage {
     }
 
     /** Takes what a node, this one too, says of the groups it leads. */
-    void take(Map<String, NodeStatus.Contents> groups) {
+    public void take(Map<String, NodeStatus.Contents> groups) {
         long now = host.loop().steady();
         groups.forEach((group, contents) -> told.put(group, new Told(contents, now)));
         told.keySet().removeAll(lost);
@@ -97,7 +97,7 @@ final class GroupUsage {
 
     /** Consumers of a group that count towards {@code max_ha_assets}: as they are here, or else as its leader told. */
     int haConsumers(String group) {
-        Engine engine = host.engine(group);
+        HostedGroup engine = host.engine(group);
         if (engine != null) {
             return HaAssets.consumers(engine);
         }
@@ -106,7 +106,7 @@ final class GroupUsage {
     }
 
     /** What an account uses in all groups, by number of replicas. */
-    Map<Integer, NodeStatus.Usage> of(String account) {
+    public Map<Integer, NodeStatus.Usage> of(String account) {
         Map<Integer, NodeStatus.Usage> sum = new TreeMap<>();
         for (Told last : told.values()) {
             last.contents()
@@ -137,7 +137,7 @@ final class GroupUsage {
         return sum;
     }
 
-    /** What an account uses in groups that are not led here, see {@link Host.Elsewhere}. */
+    /** What an account uses in groups that are not led here, see {@link GroupHost.Elsewhere}. */
     Resources.Usage elsewhere(String account, int tier) {
         Resources.Usage sum = Resources.Usage.NONE;
         for (var group : told.entrySet()) {

@@ -1,7 +1,7 @@
 package io.penstock.jetstream.cluster;
 
-import io.penstock.jetstream.runtime.Engine;
-import io.penstock.jetstream.runtime.Host;
+import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.state.StreamMachine;
 
 /** Counts what {@code max_ha_assets} limits: streams and consumers with more than one replica. */
@@ -9,9 +9,9 @@ final class HaAssets {
     private HaAssets() {}
 
     /** Those this node has now. */
-    static int carried(Host host) {
+    static int carried(GroupHost host) {
         int assets = 0;
-        for (Engine engine : host.engines()) {
+        for (HostedGroup engine : host.engines()) {
             if (engine.replicated()) {
                 assets += engine.streams().all().size() + consumers(engine);
             }
@@ -20,7 +20,7 @@ final class HaAssets {
     }
 
     /** The consumers among them in one group. */
-    static int consumers(Engine engine) {
+    static int consumers(HostedGroup engine) {
         int consumers = 0;
         for (StreamMachine stream : engine.streams().all()) {
             consumers += stream.replicatedConsumers();

@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The metadata's log at work: applies it to the state, proposes to it, takes and gives snapshots. Owned by the loop. */
-final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots {
+public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots {
     private static final Logger LOG = LoggerFactory.getLogger(MetaMachine.class);
     static final String GROUP = "_meta_";
 
@@ -35,7 +35,7 @@ final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots {
     }
 
     /** Whoever proposed an entry. */
-    interface Outcome {
+    public interface Outcome {
         /** It is applied; {@code accepted} tells whether every record fitted. */
         void applied(boolean accepted);
 
@@ -89,11 +89,11 @@ final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots {
         return log != null;
     }
 
-    RaftGroup log() {
+    public RaftGroup log() {
         return log;
     }
 
-    MetaState state() {
+    public MetaState state() {
         return state;
     }
 
@@ -102,12 +102,12 @@ final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots {
         return appliedIndex;
     }
 
-    boolean leading() {
+    public boolean leading() {
         return role == ReplicatedLog.Role.LEADER;
     }
 
     /** Whether this node leads and no other can: what it knows is the present state. */
-    boolean sure() {
+    public boolean sure() {
         return log != null && log.holdsLease();
     }
 
@@ -116,12 +116,12 @@ final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots {
     }
 
     /** The node that leads, empty when none is known. */
-    String leader() {
+    public String leader() {
         return leader;
     }
 
     /** Whether this node led already when it heard a request: if not, whoever led then answers it. */
-    boolean ledAt(long steady) {
+    public boolean ledAt(long steady) {
         return leading() && ledSince <= steady;
     }
 
@@ -129,7 +129,7 @@ final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots {
         return leaderSince;
     }
 
-    void propose(List<MetaRecord> records, Outcome outcome) {
+    public void propose(List<MetaRecord> records, Outcome outcome) {
         if (!leading()) {
             outcome.failed(new IllegalStateException("this node does not lead the metadata"));
             return;

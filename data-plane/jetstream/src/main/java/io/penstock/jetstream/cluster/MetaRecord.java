@@ -1,14 +1,14 @@
 package io.penstock.jetstream.cluster;
 
 import io.penstock.broker.internal.MessageOrigin;
-import io.penstock.jetstream.runtime.StreamAssignment.Request;
+import io.penstock.jetstream.assignment.StreamAssignment.Request;
 import io.penstock.jetstream.state.ByteReader;
 import io.penstock.jetstream.state.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
 
 /** A record of the metadata's log: one change. */
-sealed interface MetaRecord {
+public sealed interface MetaRecord {
     /** The cluster is formed; once, before everything else. */
     record Founded(long origin) implements MetaRecord {}
 

@@ -1,6 +1,6 @@
 package io.penstock.jetstream.cluster;
 
-import io.penstock.jetstream.runtime.StreamAssignment;
+import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.state.ByteReader;
 import io.penstock.jetstream.state.ByteWriter;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * Nodes, groups and streams of a cluster, built from the metadata's log alone: the same records give the same state.
  * Owned by the loop.
  */
-final class MetaState {
+public final class MetaState {
     /** Format 1, which does not say since when a stream moves, is read too. */
     private static final int FORMAT = 2;
 
@@ -287,11 +287,11 @@ final class MetaState {
         return origin;
     }
 
-    Map<String, NodeEntry> nodes() {
+    public Map<String, NodeEntry> nodes() {
         return Collections.unmodifiableMap(nodes);
     }
 
-    NodeEntry node(String name) {
+    public NodeEntry node(String name) {
         return nodes.get(name);
     }
 
@@ -299,12 +299,12 @@ final class MetaState {
         return Collections.unmodifiableMap(groups);
     }
 
-    GroupEntry group(String name) {
+    public GroupEntry group(String name) {
         return groups.get(name);
     }
 
     /** The stream, or null. */
-    StreamAssignment stream(String account, String stream) {
+    public StreamAssignment stream(String account, String stream) {
         TreeMap<String, Row> rows = streams.get(account);
         Row row = rows == null ? null : rows.get(stream);
         return row == null ? null : row.assignment();
@@ -316,13 +316,13 @@ final class MetaState {
     }
 
     /** The configuration last asked for of a stream that is there. */
-    StreamConfig desired(StreamAssignment stream) {
+    public StreamConfig desired(StreamAssignment stream) {
         Move move = move(stream);
         return move == null ? stream.config() : move.desired();
     }
 
     /** The account's streams in the order of their names. */
-    List<StreamAssignment> streams(String account) {
+    public List<StreamAssignment> streams(String account) {
         TreeMap<String, Row> rows = streams.get(account);
         return rows == null
                 ? List.of()
@@ -330,7 +330,7 @@ final class MetaState {
     }
 
     /** Calls this with each of the account's streams. */
-    void each(String account, Consumer<StreamAssignment> action) {
+    public void each(String account, Consumer<StreamAssignment> action) {
         TreeMap<String, Row> rows = streams.get(account);
         if (rows != null) {
             rows.values().forEach(row -> action.accept(row.assignment()));
@@ -338,7 +338,7 @@ final class MetaState {
     }
 
     /** Whether a subject overlaps with one of the account's streams, but for {@code without}. */
-    boolean overlaps(String account, String subject, String without) {
+    public boolean overlaps(String account, String subject, String without) {
         SubjectTree tree = subjects.get(account);
         return tree != null && tree.overlaps(subject, without);
     }
@@ -353,7 +353,7 @@ final class MetaState {
     }
 
     /** The nodes that have, or are to have, a replica of a group. */
-    List<String> replicas(String group) {
+    public List<String> replicas(String group) {
         String solo = StreamGroups.soloNode(group);
         GroupEntry entry = groups.get(group);
         return solo != null ? List.of(solo) : entry == null ? List.of() : entry.target();

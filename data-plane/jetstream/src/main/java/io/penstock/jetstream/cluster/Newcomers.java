@@ -11,7 +11,7 @@ import java.util.Set;
  * status. The metadata's leader lets requests wait for them, because it would refuse a stream for want of nodes that
  * are there a moment later. Owned by the loop.
  */
-final class Newcomers {
+public final class Newcomers {
     /** A node that takes longer to join holds up nothing any more. */
     private static final long PATIENCE_NANOS = 4_000_000_000L;
 
@@ -24,7 +24,7 @@ final class Newcomers {
     /** When a request first waited for each node, by the steady clock. */
     private final Map<String, Long> since = new HashMap<>();
 
-    Newcomers(MetaMachine machine, StatusBoard board, Peers peers, GroupLoop loop, String self) {
+    public Newcomers(MetaMachine machine, StatusBoard board, Peers peers, GroupLoop loop, String self) {
         this.machine = machine;
         this.board = board;
         this.peers = peers;
@@ -33,7 +33,7 @@ final class Newcomers {
     }
 
     /** Whether a node is about to become known. */
-    boolean expected() {
+    public boolean expected() {
         Set<String> unknown = new HashSet<>(peers.up());
         unknown.add(self);
         unknown.removeIf(node -> machine.state().node(node) != null && board.of(node) != null);

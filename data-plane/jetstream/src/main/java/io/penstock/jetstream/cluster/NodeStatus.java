@@ -18,7 +18,7 @@ import java.util.Map;
  * @param led groups led there
  * @param leader who leads the metadata as far as it knows, empty when it knows of nobody
  */
-record NodeStatus(
+public record NodeStatus(
         @JsonProperty("name") String name,
         @JsonProperty("incarnation") String incarnation,
         @JsonProperty("free") long free,
@@ -42,7 +42,7 @@ record NodeStatus(
             @JsonProperty("ha_consumers") int haConsumers) {}
 
     /** Bytes and consumers of an account's streams with one number of replicas. */
-    record Usage(
+    public record Usage(
             @JsonProperty("memory") long memory,
             @JsonProperty("storage") long storage,
             @JsonProperty("consumers") int consumers) {
@@ -66,7 +66,7 @@ record NodeStatus(
             @JsonProperty("current") List<String> current,
             @JsonProperty("whole") boolean whole) {}
 
-    NodeStatus {
+    public NodeStatus {
         accounts = accounts == null ? List.of() : List.copyOf(accounts);
         groups = groups == null ? Map.of() : Map.copyOf(groups);
         led = led == null ? List.of() : List.copyOf(led);

@@ -1,6 +1,6 @@
 package io.penstock.jetstream.cluster;
 
-import io.penstock.jetstream.runtime.StreamAssignment;
+import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.protocol.jetstream.StorageType;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.function.ToIntFunction;
 
 /** The nodes of the cluster as placement sees them: metadata, links and what they told last. */
-final class Nodes {
+public final class Nodes {
     /** A node never heard of counts as offline and is the last to be taken. Its room is no reason to refuse a stream. */
     private static final long UNKNOWN_ROOM = Long.MAX_VALUE / 4;
 
@@ -26,7 +26,7 @@ final class Nodes {
     }
 
     /** Whether a node can be reached from here. */
-    boolean online(String node) {
+    public boolean online(String node) {
         return node.equals(settings.name()) || peers.up(node);
     }
 

@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Questions between the nodes' metadata, as JSON over the peer link; everything arrives on the loop. */
-final class Peers {
+public final class Peers {
     private static final Logger LOG = LoggerFactory.getLogger(Peers.class);
     private static final String CHANNEL = "metadata";
 
@@ -38,7 +38,7 @@ final class Peers {
      *
      * @param handler is given the peer and the question; null for no answer
      */
-    void on(String kind, BiFunction<String, ObjectNode, ObjectNode> handler) {
+    public void on(String kind, BiFunction<String, ObjectNode, ObjectNode> handler) {
         handlers.put(kind, handler);
     }
 
@@ -87,7 +87,7 @@ final class Peers {
         }
     }
 
-    static ObjectNode question(String kind) {
+    public static ObjectNode question(String kind) {
         return JetStreamJson.object().put("ask", kind);
     }
 
@@ -101,7 +101,7 @@ final class Peers {
     }
 
     /** Asks all peers that are there; done once all have answered or the patience is over. */
-    void askAll(ObjectNode question, Duration patience, BiConsumer<String, JsonNode> answer, Runnable done) {
+    public void askAll(ObjectNode question, Duration patience, BiConsumer<String, JsonNode> answer, Runnable done) {
         TreeSet<String> open = new TreeSet<>(up());
         if (open.isEmpty()) {
             done.run();

@@ -1,8 +1,8 @@
 package io.penstock.jetstream.cluster;
 
 import io.penstock.consensus.RaftGroup;
-import io.penstock.jetstream.runtime.Engine;
-import io.penstock.jetstream.runtime.Host;
+import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.host.HostedGroup;
 import java.util.List;
 import java.util.Random;
 
@@ -14,13 +14,13 @@ final class Readiness {
     /** Fewer nodes have no groups until somebody asks for replicas. */
     private static final int NODES_WITH_GROUPS = 3;
 
-    private final Host host;
+    private final GroupHost host;
     private final MetaMachine machine;
     private final GroupHosting groups;
     private final Nodes nodes;
     private final ClusterSettings settings;
 
-    Readiness(Host host, MetaMachine machine, GroupHosting groups, Nodes nodes, ClusterSettings settings) {
+    Readiness(GroupHost host, MetaMachine machine, GroupHosting groups, Nodes nodes, ClusterSettings settings) {
         this.host = host;
         this.machine = machine;
         this.groups = groups;
@@ -66,7 +66,7 @@ final class Readiness {
                 if (log == null || log.leader().isEmpty()) {
                     return "group " + group.name() + " has no leader";
                 }
-                Engine engine = host.engine(group.name());
+                HostedGroup engine = host.engine(group.name());
                 if (log.leader().equals(settings.name()) && (engine == null || !engine.leading())) {
                     return "this server is about to lead group " + group.name();
                 }

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.cluster;
 
-import io.penstock.jetstream.runtime.StreamAssignment;
+import io.penstock.jetstream.api.cluster.StreamApi;
+import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;

@@ -5,7 +5,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** How this node stands to the rest of the cluster: whether it belongs to it, whether anybody leads. Owned by the loop. */
-final class Standing {
+public final class Standing {
     private static final Logger LOG = LoggerFactory.getLogger(Standing.class);
 
     /** After a start nobody complains of missing leaders for so long. */
@@ -40,17 +40,17 @@ final class Standing {
         }
     }
 
-    boolean isRemoved() {
+    public boolean isRemoved() {
         return removed;
     }
 
     /** Whether it is long enough ago that this node started for it to know its leaders. */
-    boolean settled() {
+    public boolean settled() {
         return loop.steady() - started > GRACE_NANOS;
     }
 
     /** Whether nobody leads the metadata, as far as this node and those it is linked to can tell. */
-    boolean leaderless() {
+    public boolean leaderless() {
         return !removed && !machine.leading() && machine.leader().isEmpty() && settled() && leaderElsewhere() == null;
     }
 

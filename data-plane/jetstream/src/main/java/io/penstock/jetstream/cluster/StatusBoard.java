@@ -4,9 +4,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.Replica;
 import io.penstock.consensus.ReplicatedLog.Role;
-import io.penstock.jetstream.runtime.AccountRuntime;
-import io.penstock.jetstream.runtime.Engine;
-import io.penstock.jetstream.runtime.Host;
+import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -19,10 +19,10 @@ import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /** What the nodes tell each other of themselves: storage, usage, accounts, groups led. Owned by the loop. */
-final class StatusBoard {
+public final class StatusBoard {
     private static final long FRESH_NANOS = 1_000_000_000L;
 
-    private final Host host;
+    private final GroupHost host;
     private final GroupHosting groups;
     private final ClusterSettings settings;
     private final String incarnation;
@@ -42,7 +42,7 @@ final class StatusBoard {
     private long latelyAt;
 
     StatusBoard(
-            Host host,
+            GroupHost host,
             GroupHosting groups,
             ClusterSettings settings,
             String incarnation,
@@ -63,7 +63,7 @@ final class StatusBoard {
         host.elsewhere(usage::elsewhere);
     }
 
-    void take(String peer, ObjectNode node) {
+    public void take(String peer, ObjectNode node) {
         ObjectNode fields = node.deepCopy();
         fields.remove("ask");
         NodeStatus status = JetStreamJson.readOwn(JetStreamJson.write(fields), NodeStatus.class);
@@ -101,7 +101,7 @@ final class StatusBoard {
         return lately;
     }
 
-    GroupUsage usage() {
+    public GroupUsage usage() {
         return usage;
     }
 
@@ -117,7 +117,7 @@ final class StatusBoard {
 
     private List<String> accounts() {
         List<String> used = new ArrayList<>();
-        for (AccountRuntime account : host.accounts()) {
+        for (HostedAccount account : host.accounts()) {
             if (account.client() != null) {
                 used.add(account.name());
             }
@@ -129,7 +129,7 @@ final class StatusBoard {
         long used = 0;
         long usedMemory = 0;
         int streams = 0;
-        for (Engine engine : host.engines()) {
+        for (HostedGroup engine : host.engines()) {
             for (StreamMachine stream : engine.streams().all()) {
                 StreamConfig config = stream.config();
                 long bytes = Math.max(config.maxBytes(), stream.store().state().bytes());
@@ -165,7 +165,7 @@ final class StatusBoard {
         List<NodeStatus.Led> led = new ArrayList<>();
         for (String name : groups.groups()) {
             RaftGroup log = groups.log(name);
-            Engine engine = host.engine(name);
+            HostedGroup engine = host.engine(name);
             if (log.role() != Role.LEADER || engine == null) {
                 continue;
             }

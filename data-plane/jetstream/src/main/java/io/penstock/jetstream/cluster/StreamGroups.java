@@ -1,7 +1,7 @@
 package io.penstock.jetstream.cluster;
 
-import io.penstock.jetstream.runtime.Host;
-import io.penstock.jetstream.runtime.StreamAssignment;
+import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.host.GroupHost;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StorageType;
@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Finds the group of a stream, or makes up one. */
-final class StreamGroups {
+public final class StreamGroups {
     private static final Logger LOG = LoggerFactory.getLogger(StreamGroups.class);
     private static final String DIGITS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
     private static final int DEFAULT_REPLICAS = 3;
@@ -28,8 +28,8 @@ final class StreamGroups {
     private final Random random;
 
     /** Where a stream goes; {@code made} is a group that must be set first, or null. */
-    record Found(String group, MetaRecord.GroupSet made) {
-        static final Found STAYS = new Found("", null);
+    public record Found(String group, MetaRecord.GroupSet made) {
+        public static final Found STAYS = new Found("", null);
     }
 
     StreamGroups(MetaMachine machine, Nodes nodes, Random random) {
@@ -39,13 +39,13 @@ final class StreamGroups {
     }
 
     /** The group of streams that only one node has. */
-    static String solo(String node) {
-        return Host.SOLO + ":" + node;
+    public static String solo(String node) {
+        return GroupHost.SOLO + ":" + node;
     }
 
     /** The node of such a group, null for another group. */
-    static String soloNode(String group) {
-        return group.startsWith(Host.SOLO + ":") ? group.substring(Host.SOLO.length() + 1) : null;
+    public static String soloNode(String group) {
+        return group.startsWith(GroupHost.SOLO + ":") ? group.substring(GroupHost.SOLO.length() + 1) : null;
     }
 
     /**
@@ -53,7 +53,7 @@ final class StreamGroups {
      *
      * @throws JsException 10005 when no nodes will do, with the reasons
      */
-    Found find(StreamConfig config) {
+    public Found find(StreamConfig config) {
         return find(config, candidates(config, ""), wanted(config).orMajority());
     }
 
@@ -64,7 +64,7 @@ final class StreamGroups {
      * @param without node that is not to have a replica; empty for none
      * @throws JsException 10005 when no nodes will do, with the reasons
      */
-    Found elsewhere(StreamAssignment stream, StreamConfig config, String without) {
+    public Found elsewhere(StreamAssignment stream, StreamConfig config, String without) {
         List<Placement.Candidate> candidates = candidates(config, stream.group()).stream()
                 .filter(c -> !c.name().equals(without))
                 .toList();
@@ -135,7 +135,7 @@ final class StreamGroups {
      * @throws JsException 10123, 10124 or 10226 for what does not go together; 10005 when no nodes will do; 10047 or
      *     10028 when its nodes have no room for a higher {@code max_bytes}
      */
-    Found target(StreamAssignment stream, StreamConfig config) {
+    public Found target(StreamAssignment stream, StreamConfig config) {
         StreamConfig before = machine.state().desired(stream);
         boolean scales = config.numReplicas() != before.numReplicas();
         boolean moves = !Objects.equals(config.placement(), before.placement());
@@ -184,7 +184,7 @@ final class StreamGroups {
     }
 
     /** Whether a stream may stay in its group under another configuration. */
-    boolean mayStay(String group, StreamConfig config) {
+    public boolean mayStay(String group, StreamConfig config) {
         String cluster = config.placement() == null ? "" : config.placement().cluster();
         List<Placement.Candidate> candidates = nodes.candidates(false).stream()
                 .map(c -> new Placement.Candidate(

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.penstock.consensus.ReplicatedLog.Role;
 import io.penstock.consensus.TestingCluster;
 import io.penstock.jetstream.Seeds;
-import io.penstock.jetstream.runtime.StreamAssignment;
+import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.storage.disk.TestingDisk;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

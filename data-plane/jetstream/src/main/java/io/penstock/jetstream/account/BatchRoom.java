@@ -1,0 +1,68 @@
+package io.penstock.jetstream.account;
+
+/** How many batches are open and what they hold: of one account, or of the node. Owned by the loop. */
+public final class BatchRoom {
+    /** That of the node; null for that one itself. */
+    private final BatchRoom node;
+
+    private final long maxBytes;
+    private int open;
+    private long bytes;
+
+    /** Open fast batches; the other fields are of atomic ones. */
+    private int fast;
+
+    public BatchRoom(BatchRoom node, long maxBytes) {
+        this.node = node;
+        this.maxBytes = maxBytes;
+    }
+
+    public void opened() {
+        open++;
+        if (node != null) {
+            node.opened();
+        }
+    }
+
+    public void closed() {
+        open--;
+        if (node != null) {
+            node.closed();
+        }
+    }
+
+    /** Whether there is room for so many bytes. */
+    public boolean admits(long size) {
+        return bytes + size <= maxBytes && (node == null || node.admits(size));
+    }
+
+    public void take(long size) {
+        bytes += size;
+        if (node != null) {
+            node.take(size);
+        }
+    }
+
+    public void give(long size) {
+        take(-size);
+    }
+
+    public void countFast(int change) {
+        fast += change;
+        if (node != null) {
+            node.countFast(change);
+        }
+    }
+
+    public int fast() {
+        return fast;
+    }
+
+    public int open() {
+        return open;
+    }
+
+    public long bytes() {
+        return bytes;
+    }
+}

@@ -1,0 +1,87 @@
+package io.penstock.jetstream.api.request;
+
+import io.penstock.consensus.RaftGroup;
+import io.penstock.consensus.Replica;
+import io.penstock.jetstream.account.PeerViews;
+import io.penstock.jetstream.assignment.Assignments;
+import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.protocol.jetstream.ClusterInfo;
+import io.penstock.protocol.jetstream.GoTime;
+import io.penstock.protocol.jetstream.PeerInfo;
+import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Shows where a stream lies, the way the API does. */
+public final class ClusterViews {
+    private ClusterViews() {}
+
+    /** The group of an engine as this node sees it; null on a node alone. */
+    public static ClusterInfo of(HostedGroup engine) {
+        if (!engine.host().clustered()) {
+            return null;
+        }
+        String cluster = engine.options().clusterName();
+        if (!(engine.log() instanceof RaftGroup group)) {
+            return ClusterInfo.of(cluster, engine.options().serverName());
+        }
+        List<PeerInfo> others = new ArrayList<>();
+        for (Replica replica : group.replicas()) {
+            if (!replica.leader()) {
+                others.add(PeerViews.of(replica));
+            }
+        }
+        return new ClusterInfo(
+                cluster,
+                engine.group(),
+                group.leader(),
+                engine.leaderSince() == 0 ? null : GoTime.instant(engine.leaderSince()),
+                true,
+                engine.options().systemAccount(),
+                others,
+                null);
+    }
+
+    /**
+     * The replicas of a consumer: as many of its stream's as it asked for, beginning with the leader. The other members of
+     * the group keep its state too, which the consumer was not promised. Its {@code num_replicas} stays as it was asked,
+     * because clients compare that with their own configuration when they bind.
+     *
+     * @param asked the consumer's {@code num_replicas}; 0 for as many as the stream has
+     */
+    static ClusterInfo ofConsumer(HostedGroup engine, int asked) {
+        ClusterInfo group = of(engine);
+        if (group == null || asked == 0 || asked > group.replicas().size()) {
+            return group;
+        }
+        if (asked == 1) {
+            return ClusterInfo.of(group.name(), group.leader());
+        }
+        return new ClusterInfo(
+                group.name(),
+                group.raftGroup(),
+                group.leader(),
+                group.leaderSince(),
+                group.systemAccount(),
+                group.trafficAccount(),
+                group.replicas().subList(0, asked - 1),
+                null);
+    }
+
+    /** Where a stream is to be; null when it is there. */
+    static Assignments.Desired desired(HostedGroup engine, StreamMachine stream) {
+        return engine.host().clustered() ? engine.host().assignments().desired(stream) : null;
+    }
+
+    /** A stream's configuration with the replicas and the placement that were asked for, which it may not have yet. */
+    public static StreamConfig config(HostedGroup engine, StreamMachine stream) {
+        Assignments.Desired desired = desired(engine, stream);
+        return desired == null ? stream.config() : stream.config().placedAs(desired.config());
+    }
+
+    /** The short name of a node that requests and answers use for it. */
+    public static String shortName(String node) {
+        return PeerViews.shortName(node);
+    }
+}

@@ -1,0 +1,98 @@
+package io.penstock.jetstream.api.request;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.penstock.jetstream.api.JsApi;
+import io.penstock.jetstream.config.StreamConfigRules;
+import io.penstock.jetstream.host.ApiCall;
+import io.penstock.protocol.jetstream.InvalidJsonException;
+import io.penstock.protocol.jetstream.JetStreamJson;
+import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.Placement;
+import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.List;
+
+/** Reads the bodies of requests that the metadata's leader answers. */
+public final class RequestBodies {
+    /** A stream as it was asked for. */
+    public record StreamRequest(StreamConfig config, boolean pedantic) {}
+
+    /** A page of streams. */
+    public record Paged(
+            @JsonProperty("offset") int offset,
+            @JsonProperty("subject") String subject) {}
+
+    /** A node, by name or short name. */
+    public record Peer(
+            @JsonProperty("peer") String peer,
+            @JsonProperty("peer_id") String peerId) {
+        public Peer {
+            peer = peer == null ? "" : peer;
+            peerId = peerId == null ? "" : peerId;
+        }
+    }
+
+    /** Who should lead. */
+    public record StepDown(@JsonProperty("placement") Placement placement) {}
+
+    /** Where a stream should go, and the node it should leave. */
+    public record Move(
+            @JsonProperty("server") String server,
+            @JsonProperty("cluster") String cluster,
+            @JsonProperty("domain") String domain,
+            @JsonProperty("tags") List<String> tags) {
+        public Move {
+            server = server == null ? "" : server;
+            cluster = cluster == null ? "" : cluster;
+            tags = tags == null ? List.of() : List.copyOf(tags);
+        }
+    }
+
+    /** The switch that a request may carry beside the fields of a configuration. */
+    private record Pedantic(@JsonProperty("pedantic") boolean pedantic) {}
+
+    private RequestBodies() {}
+
+    /** A stream's configuration, which must carry the name of the subject. */
+    public static StreamRequest stream(ApiCall call, String name, boolean strict) throws InvalidJsonException {
+        return named(read(call, strict), name);
+    }
+
+    /** The same for an update, which reports an invalid name before a mismatch. */
+    public static StreamRequest update(ApiCall call, String name, boolean strict) throws InvalidJsonException {
+        StreamRequest request = read(call, strict);
+        StreamConfigRules.checkName(request.config().name());
+        return named(request, name);
+    }
+
+    private static StreamRequest read(ApiCall call, boolean strict) throws InvalidJsonException {
+        return new StreamRequest(
+                JetStreamJson.read(call.body(), StreamConfig.class, strict),
+                JetStreamJson.read(call.body(), Pedantic.class, false).pedantic());
+    }
+
+    private static StreamRequest named(StreamRequest request, String name) {
+        if (!request.config().name().equals(name)) {
+            throw JsError.STREAM_MISMATCH.raise();
+        }
+        return request;
+    }
+
+    /** A body that may be left out. */
+    public static <T> T optional(ApiCall call, Class<T> type, boolean strict) throws InvalidJsonException {
+        return JsApi.optional(call, type, strict);
+    }
+
+    /** A node, which must be named. */
+    public static Peer peer(ApiCall call, boolean strict) throws InvalidJsonException {
+        Peer peer = optional(call, Peer.class, strict);
+        if (peer.peer().isEmpty() && peer.peerId().isEmpty()) {
+            throw JsError.BAD_REQUEST.raise();
+        }
+        return peer;
+    }
+
+    /** Sees to it that a request without a body has none. */
+    public static void expectEmpty(ApiCall call) {
+        JsApi.expectEmpty(call);
+    }
+}

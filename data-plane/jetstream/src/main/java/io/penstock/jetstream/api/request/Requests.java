@@ -1,0 +1,41 @@
+package io.penstock.jetstream.api.request;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.penstock.protocol.jetstream.ConsumerAction;
+import io.penstock.protocol.jetstream.ConsumerConfig;
+import java.time.Instant;
+
+/** The bodies of requests that are not configurations. */
+public final class Requests {
+    private Requests() {}
+
+    public record Paged(@JsonProperty("offset") int offset) {}
+
+    public record StreamsPaged(
+            @JsonProperty("offset") int offset,
+            @JsonProperty("subject") String subject) {}
+
+    public record StreamInfoRequest(
+            @JsonProperty("offset") int offset,
+            @JsonProperty("deleted_details") boolean deletedDetails,
+            @JsonProperty("subjects_filter") String subjectsFilter) {}
+
+    public record Purge(
+            @JsonProperty("seq") long seq,
+            @JsonProperty("filter") String filter,
+            @JsonProperty("keep") long keep) {}
+
+    public record MessageDelete(
+            @JsonProperty("seq") long seq,
+            @JsonProperty("no_erase") boolean noErase) {}
+
+    public record ConsumerCreate(
+            @JsonProperty("stream_name") String streamName,
+            @JsonProperty("config") ConsumerConfig config,
+            @JsonProperty("action") ConsumerAction action,
+            @JsonProperty("pedantic") boolean pedantic) {}
+
+    public record Pause(@JsonProperty("pause_until") Instant pauseUntil) {}
+
+    public record Reset(@JsonProperty("seq") long seq) {}
+}

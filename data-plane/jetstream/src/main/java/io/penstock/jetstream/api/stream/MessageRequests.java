@@ -1,0 +1,137 @@
+package io.penstock.jetstream.api.stream;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.jetstream.api.JsApi;
+import io.penstock.jetstream.api.request.Requests;
+import io.penstock.jetstream.api.request.Responder;
+import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.state.ByteWriter;
+import io.penstock.jetstream.state.RecordType;
+import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.StreamSet;
+import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.SubjectFilter;
+import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.GoTime;
+import io.penstock.protocol.jetstream.InvalidJsonException;
+import io.penstock.protocol.jetstream.JetStreamJson;
+import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.MessageGetRequest;
+import io.penstock.protocol.jetstream.StorageType;
+import io.penstock.storage.StoredMessage;
+import io.penstock.storage.StreamState;
+import io.penstock.storage.StreamStore;
+
+/** Requests for single stored messages. */
+public final class MessageRequests {
+    private final JetStreamOptions options;
+
+    public MessageRequests(JetStreamOptions options) {
+        this.options = options;
+    }
+
+    public void get(ApiCall call, String name) throws InvalidJsonException {
+        if (JsApi.isEmpty(call.body())) {
+            throw JsError.BAD_REQUEST.raise();
+        }
+        MessageGetRequest request = JetStreamJson.read(call.body(), MessageGetRequest.class, options.strict());
+        if (request.batch() > 0 || request.maxBytes() > 0 || !isOne(request)) {
+            throw JsError.BAD_REQUEST.raise();
+        }
+        StreamLeader stream = JsApi.stream(call, name);
+        StoredMessage message = find(stream.machine().store(), request);
+        if (message == null) {
+            throw JsError.NO_MESSAGE_FOUND.raise();
+        }
+        ObjectNode m = JetStreamJson.object();
+        m.put("subject", Subjects.toUtf8(message.subject())).put("seq", message.sequence());
+        if (message.headers().length > 0 && !request.noHdr()) {
+            m.put("hdrs", message.headers());
+        }
+        if (message.payload().length > 0) {
+            m.put("data", message.payload());
+        }
+        m.put("time", GoTime.format(message.timestampNanos()));
+        ObjectNode fields = JetStreamJson.object();
+        fields.set("message", m);
+        Responder.ok(call, "stream_msg_get_response", fields);
+    }
+
+    /** Whether the request names exactly one message. */
+    static boolean isOne(MessageGetRequest r) {
+        boolean last = !r.lastBySubj().isEmpty();
+        boolean next = !r.nextBySubj().isEmpty();
+        boolean sequence = r.seq() > 0;
+        boolean time = r.startTime() != null;
+        if (last) {
+            return !next && !sequence && !time;
+        }
+        if (sequence && time) {
+            return false;
+        }
+        return next || sequence || time;
+    }
+
+    /** The message a request names, or null. */
+    static StoredMessage find(StreamStore store, MessageGetRequest r) {
+        if (!r.lastBySubj().isEmpty()) {
+            long sequence = store.lastSequence(SubjectFilter.of(Subjects.fromUtf8(r.lastBySubj())), Long.MAX_VALUE);
+            return sequence == 0 ? null : store.load(sequence);
+        }
+        long from = r.startTime() == null ? Math.max(1, r.seq()) : store.sequenceAt(GoTime.nanos(r.startTime()));
+        if (!r.nextBySubj().isEmpty()) {
+            return store.next(SubjectFilter.of(Subjects.fromUtf8(r.nextBySubj())), from);
+        }
+        return r.startTime() == null ? store.load(from) : store.next(SubjectFilter.ALL, from);
+    }
+
+    public void delete(ApiCall call, String name) throws InvalidJsonException {
+        if (JsApi.isEmpty(call.body())) {
+            throw JsError.BAD_REQUEST.raise();
+        }
+        Requests.MessageDelete request =
+                JetStreamJson.read(call.body(), Requests.MessageDelete.class, options.strict());
+        StreamLeader stream = JsApi.stream(call, name);
+        if (stream.machine().config().sealed()) {
+            throw JsError.STREAM_SEALED.raise();
+        }
+        if (stream.machine().config().denyDelete()) {
+            throw JsError.STREAM_MSG_DELETE_FAILED.raise("message delete not permitted");
+        }
+        boolean erase = !request.noErase();
+        byte[] body = new ByteWriter(16).varint(request.seq()).bool(erase).toBytes();
+        Immediate.propose(
+                stream,
+                RecordType.MESSAGE_DELETE,
+                body,
+                () -> stream.machine().remove(request.seq(), null, erase),
+                result -> deleted(call, stream, request.seq(), result));
+    }
+
+    private static void deleted(ApiCall call, StreamLeader stream, long sequence, Object result) {
+        String type = "stream_msg_delete_response";
+        if (result instanceof StreamSet.Refused refused) {
+            Responder.refused(call, type, refused);
+        } else if (Boolean.TRUE.equals(result)) {
+            Responder.success(call, type);
+        } else {
+            Responder.error(call, type, absent(stream.machine(), sequence));
+        }
+    }
+
+    /** Clients branch on these codes: only a file stream tells a sequence outside its range from a gap within. */
+    private static ApiError absent(StreamMachine stream, long sequence) {
+        StreamState state = stream.store().state();
+        if (stream.config().storage() == StorageType.FILE) {
+            if (sequence > state.lastSequence()) {
+                return JsError.STREAM_MSG_DELETE_FAILED.of("stream store EOF");
+            }
+            if (state.messages() == 0 || sequence < state.firstSequence()) {
+                return JsError.STREAM_MSG_DELETE_FAILED.of("no message found");
+            }
+        }
+        return JsError.SEQUENCE_NOT_FOUND.of(Long.toString(sequence));
+    }
+}

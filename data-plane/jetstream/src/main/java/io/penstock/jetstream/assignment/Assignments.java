@@ -1,0 +1,84 @@
+package io.penstock.jetstream.assignment;
+
+import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.protocol.jetstream.DesiredCluster;
+import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.Collection;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.ToIntFunction;
+
+/** What the cluster's metadata says of streams, as far as this node has heard. Asked on the loop. */
+public interface Assignments {
+    /** The assignment of a stream, or null. */
+    StreamAssignment get(String account, String stream);
+
+    /** The streams of a group, and those on their way to it. */
+    Collection<StreamAssignment> inGroup(String group);
+
+    /**
+     * The last entry of the metadata's log this node has applied: a stream of an older generation that has no assignment
+     * was removed.
+     */
+    long appliedIndex();
+
+    /**
+     * Asks whoever leads the metadata how far it is.
+     *
+     * @param done hears on the loop: true once this node has applied everything that was committed before the call, false
+     *     when nobody could be asked
+     */
+    void catchUp(Consumer<Boolean> done);
+
+    /**
+     * What was asked for of a stream that does not have it yet.
+     *
+     * @param cluster where it is on its way to; null once it has arrived
+     */
+    record Desired(StreamConfig config, DesiredCluster cluster) {}
+
+    /** Null when the stream is as the metadata wants it. */
+    default Desired desired(StreamMachine stream) {
+        return null;
+    }
+
+    /** The nodes that have a replica of a group. */
+    default List<String> replicas(String group) {
+        return List.of();
+    }
+
+    /**
+     * Whether every node of a group may carry one more consumer with replicas.
+     *
+     * @param coming how many are on their way to a node, by its name
+     */
+    default boolean takesHaAsset(String group, ToIntFunction<String> coming) {
+        return true;
+    }
+
+    /** Whether this node was removed from the cluster: what it knows of it is of the past. */
+    default boolean expelled() {
+        return false;
+    }
+
+    /** The tags of a node, empty when it is not known. */
+    default List<String> tags(String node) {
+        return List.of();
+    }
+
+    /**
+     * A stream has arrived whole in the group it is on its way to, and waits there: the metadata is to make that its group,
+     * unless it has changed its mind since. Told again every second until it has one way or the other.
+     *
+     * @param version of the assignment that sent it on its way
+     */
+    default void moved(String account, String stream, long generation, long version) {}
+
+    /**
+     * Generations up to here belong to an earlier life of the cluster, of which this metadata knows nothing: their
+     * streams are left as they are.
+     */
+    default long origin() {
+        return 0;
+    }
+}

@@ -1,0 +1,72 @@
+package io.penstock.jetstream.consumer;
+
+import io.penstock.consensus.GroupLoop;
+import java.util.LinkedHashSet;
+
+/**
+ * What consumers of a group have done that its log does not have yet: deliveries, and acknowledgements nobody waits to see
+ * answered. It is gathered for a moment, so that one record carries much of it. Owned by the loop.
+ */
+public final class ProgressLog {
+    /** How long progress nobody waits for may stay out of the log. */
+    private static final long LAZY_NANOS = 10_000_000L;
+
+    private final GroupLoop loop;
+
+    /** Ends the loop's turn soon. */
+    private final Runnable soon;
+
+    private final LinkedHashSet<ConsumerLeader> unlogged = new LinkedHashSet<>();
+    private boolean urgent;
+    private GroupLoop.Timer timer;
+
+    public ProgressLog(GroupLoop loop, Runnable soon) {
+        this.loop = loop;
+        this.soon = soon;
+    }
+
+    /** A consumer has progress that is not in the log; {@code waitedFor} when somebody waits for it to be. */
+    public void of(ConsumerLeader consumer, boolean waitedFor) {
+        unlogged.add(consumer);
+        urgent |= waitedFor;
+        if (waitedFor) {
+            soon.run();
+        } else if (timer == null) {
+            timer = loop.schedule(LAZY_NANOS, () -> {
+                timer = null;
+                urgent = true;
+                soon.run();
+            });
+        }
+    }
+
+    /** Whether it is time to put it into the log. */
+    public boolean isDue() {
+        return urgent;
+    }
+
+    public boolean isEmpty() {
+        return unlogged.isEmpty();
+    }
+
+    /** Puts it into the log, as far as the log takes entries. */
+    public void log(boolean writable) {
+        urgent = false;
+        if (unlogged.isEmpty() || !writable) {
+            return;
+        }
+        ConsumerLeader[] now = unlogged.toArray(ConsumerLeader[]::new);
+        unlogged.clear();
+        for (ConsumerLeader consumer : now) {
+            consumer.logProgress();
+        }
+    }
+
+    public void forget(ConsumerLeader consumer) {
+        unlogged.remove(consumer);
+    }
+
+    public void clear() {
+        unlogged.clear();
+    }
+}

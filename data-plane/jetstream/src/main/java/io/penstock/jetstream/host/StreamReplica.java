@@ -1,0 +1,94 @@
+package io.penstock.jetstream.host;
+
+import io.penstock.broker.internal.InternalClient.InternalSubscription;
+import io.penstock.jetstream.state.Phase;
+import io.penstock.jetstream.state.StreamEvents;
+import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.protocol.Subjects;
+import java.util.ArrayList;
+import java.util.List;
+import org.agrona.collections.Long2ObjectHashMap;
+
+/**
+ * A stream that lies on this node of a cluster, led here or not: takes its share of the direct gets. Owned by the loop.
+ */
+final class StreamReplica implements StreamEvents {
+    /** The queue group in which all replicas of a stream take direct gets. */
+    private static final String QUEUE = "_sys_";
+
+    private final HostedGroup engine;
+    private final HostedAccount account;
+    private final StreamMachine machine;
+    private final List<InternalSubscription> subscriptions = new ArrayList<>();
+
+    StreamReplica(HostedGroup engine, HostedAccount account, StreamMachine machine) {
+        this.engine = engine;
+        this.account = account;
+        this.machine = machine;
+        account.hold(this);
+        watch();
+    }
+
+    /** In a cluster, takes a stream in among those held, unless it is among them or not to be seen. */
+    static void hold(HostedGroup engine, StreamMachine stream, Long2ObjectHashMap<StreamReplica> held) {
+        if (engine.host().clustered() && !HiddenStreams.is(stream) && !held.containsKey(stream.id())) {
+            held.put(stream.id(), new StreamReplica(engine, engine.host().account(stream.account()), stream));
+        }
+    }
+
+    /** Hears of the stream's changes, while it is not led here. */
+    void watch() {
+        machine.listen(this);
+        configure();
+    }
+
+    @Override
+    public void reconfigured() {
+        configure();
+    }
+
+    @Override
+    public void phaseChanged() {
+        configure();
+    }
+
+    /** Whether what is held here is whole, and close to the leader's. */
+    boolean readable() {
+        return engine.current() && machine.failure() == null && machine.phase() != Phase.IMPORTING;
+    }
+
+    /**
+     * Takes direct gets, or no more: by configuration, state and the account's rights. A member of the queue group that
+     * cannot answer would fail all gets of this node's clients.
+     */
+    void configure() {
+        boolean wanted = readable() && machine.config().allowDirect() && account.serving();
+        if (!wanted) {
+            unsubscribe();
+        } else if (subscriptions.isEmpty()) {
+            String subject =
+                    "$JS.API.DIRECT.GET." + Subjects.fromUtf8(machine.config().name());
+            subscriptions.add(account.client().subscribeQueue(subject, QUEUE, account::request));
+            subscriptions.add(account.client().subscribeQueue(subject + ".>", QUEUE, account::request));
+        }
+    }
+
+    private void unsubscribe() {
+        subscriptions.forEach(InternalSubscription::close);
+        subscriptions.clear();
+    }
+
+    void close() {
+        unsubscribe();
+        machine.listen(StreamEvents.NONE);
+        account.drop(this);
+    }
+
+    StreamMachine machine() {
+        return machine;
+    }
+
+    HostedGroup engine() {
+        return engine;
+    }
+}

@@ -1,0 +1,171 @@
+package io.penstock.jetstream.repair;
+
+import io.penstock.consensus.RaftGroup;
+import io.penstock.consensus.Replica;
+import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.move.Exporter;
+import io.penstock.jetstream.state.ByteReader;
+import io.penstock.jetstream.state.ByteWriter;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A leader with damaged streams looks for a replica to be mended from, and lets that one lead. While there is none it
+ * leads on, so that the group does not go from one damaged replica to the next; after a while it says so, and copies are
+ * made of what there is. Owned by the loop.
+ */
+public final class Succession {
+    private static final Logger LOG = LoggerFactory.getLogger(Succession.class);
+
+    /** Time for the others to come back, to catch up and to be mended themselves. */
+    private static final long PATIENCE_NANOS = 30_000_000_000L;
+
+    /** The search for one stream; times are by the steady clock. */
+    private static final class Search {
+        final long begun;
+
+        /** When a replica was last seen that knows of no damage in the stream. */
+        long soundAt;
+
+        boolean unmendable;
+
+        Search(long now) {
+            begun = now;
+            soundAt = now;
+        }
+    }
+
+    private final HostedGroup engine;
+    private final Map<Long, Search> searches = new HashMap<>();
+    private boolean asking;
+
+    Succession(HostedGroup engine) {
+        this.engine = engine;
+    }
+
+    /** What a replica answers when it is asked which of its streams wait for a copy. */
+    public static byte[] answer(Set<Long> wanted) {
+        ByteWriter out = new ByteWriter(16);
+        wanted.forEach(out::varint);
+        return out.toBytes();
+    }
+
+    private static Set<Long> decode(byte[] answer) {
+        Set<Long> wanted = new HashSet<>();
+        for (ByteReader in = new ByteReader(answer); in.hasMore(); ) {
+            wanted.add(in.varint());
+        }
+        return wanted;
+    }
+
+    /** Looks once; to be called again and again while this node leads with these streams damaged. */
+    void look(RaftGroup group, Set<Long> damaged) {
+        searches.keySet().retainAll(damaged);
+        damaged.forEach(id -> searches.putIfAbsent(id, new Search(engine.loop().steady())));
+        if (asking || damaged.isEmpty()) {
+            return;
+        }
+        List<String> others = group.replicas().stream()
+                .filter(r -> r.voter() && r.current() && !r.offline() && !r.leader())
+                .map(Replica::node)
+                .toList();
+        Map<String, Set<Long>> answers = new TreeMap<>();
+        if (others.isEmpty()) {
+            judge(group, answers);
+            return;
+        }
+        asking = true;
+        int[] open = {others.size()};
+        for (String node : others) {
+            var _ = engine.host()
+                    .ask(node, Exporter.question(Exporter.WANTED, engine.group(), 0, 0))
+                    .whenComplete((bytes, failure) -> engine.loop().execute(() -> {
+                        if (failure == null) {
+                            answers.put(node, decode(bytes));
+                        }
+                        if (--open[0] == 0) {
+                            asking = false;
+                            judge(group, answers);
+                        }
+                    }));
+        }
+    }
+
+    private void judge(RaftGroup group, Map<String, Set<Long>> answers) {
+        if (!engine.leading() || searches.isEmpty()) {
+            return;
+        }
+        long now = engine.loop().steady();
+        // One that is damaged elsewhere would hand on in its turn before this one is mended: it is mended first.
+        String successor = without(answers, null);
+        for (Map.Entry<Long, Search> each : searches.entrySet()) {
+            Search search = each.getValue();
+            String sound = without(answers, each.getKey());
+            if (sound != null) {
+                search.soundAt = now;
+                search.unmendable = false;
+                successor = successor == null && now - search.begun >= PATIENCE_NANOS ? sound : successor;
+            } else if (!search.unmendable && now - search.soundAt >= PATIENCE_NANOS) {
+                giveUp(each.getKey(), search);
+            }
+        }
+        publish();
+        if (successor != null) {
+            handOn(group, successor);
+        }
+    }
+
+    /** A node that does not want this stream, or none at all for null; null when there is no such node. */
+    private static String without(Map<String, Set<Long>> answers, Long id) {
+        return answers.entrySet().stream()
+                .filter(e -> id == null ? e.getValue().isEmpty() : !e.getValue().contains(id))
+                .map(Map.Entry::getKey)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private void giveUp(long id, Search search) {
+        search.unmendable = true;
+        engine.host().repairCounts().unmendable.increment();
+        LOG.error(
+                "group {}: stream {} is damaged and no replica at hand is sound; bring back one that is away, or"
+                        + " remove its node. Until then consumers and moves wait at the messages that cannot be read",
+                engine.group(),
+                engine.streams().get(id) == null ? id : engine.streams().get(id).name());
+    }
+
+    /** Lets a node lead; whoever ranks first for the empty name. */
+    void handOn(RaftGroup group, String node) {
+        LOG.warn("group {}: another replica is to lead while this one is mended", engine.group());
+        var _ = group.transferLeadership(node).exceptionally(failure -> {
+            LOG.warn("group {}: no other replica leads yet: {}", engine.group(), failure.getMessage());
+            return null;
+        });
+    }
+
+    /** Whether the search for a sound replica of a stream has come to nothing. */
+    private boolean unmendable(long id) {
+        return searches.containsKey(id) && searches.get(id).unmendable;
+    }
+
+    /** This node leads no more, or anew. */
+    void forget() {
+        searches.clear();
+        publish();
+    }
+
+    private void publish() {
+        Copies copies = engine.repairs().copies();
+        if (copies != null) {
+            copies.unmendable(
+                    searches.keySet().stream().filter(this::unmendable).collect(Collectors.toSet()));
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.penstock.jetstream.stream;
+
+import io.penstock.jetstream.state.BatchPart;
+import io.penstock.jetstream.state.ByteWriter;
+import io.penstock.jetstream.state.FastBatchRecord;
+import io.penstock.jetstream.state.StreamSet;
+import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.JsError;
+import java.util.List;
+
+/** Consecutive messages of a fast batch on their way into the stream, as one record of the log. Owned by the loop. */
+final class FastBatchWrite implements Incoming {
+    private final StreamLeader stream;
+    private final FastBatch batch;
+    private final List<PublishCommand> messages;
+    private final byte[] record;
+
+    FastBatchWrite(StreamLeader stream, FastBatch batch, List<PublishCommand> messages, boolean stopAtRefusal) {
+        this.stream = stream;
+        this.batch = batch;
+        this.messages = messages;
+        int capacity = 0;
+        for (PublishCommand message : messages) {
+            capacity += message.record().length + 5;
+        }
+        ByteWriter out = FastBatchRecord.begin(stream.id(), stopAtRefusal, messages.size(), capacity);
+        messages.forEach(message -> add(out, message));
+        this.record = out.toBytes();
+    }
+
+    private static void add(ByteWriter out, PublishCommand message) {
+        byte[] bytes = message.record();
+        int offset = message.headersOffset();
+        int length = message.headersLength();
+        byte[] changed = length == 0 ? null : BatchPart.withoutLevel(bytes, offset, length);
+        message.addToBatch(out, changed);
+    }
+
+    @Override
+    public void run() {
+        stream.store(this);
+    }
+
+    @Override
+    public void applied(Object result) {
+        if (result instanceof FastBatchRecord.Results results) {
+            batch.written(messages, results.messages());
+            return;
+        }
+        if (result != StreamSet.GONE || !stream.account().host().clustered()) {
+            ApiError error =
+                    result instanceof StreamSet.Refused refused ? refused.error() : JsError.STREAM_INVALID.of();
+            stream.refuse(reply(), error);
+        }
+        drop();
+    }
+
+    /** The batch ends, which its publisher learns with its next message or ping. */
+    @Override
+    public void drop() {
+        messages.forEach(PublishCommand::drop);
+        batch.writeFailed();
+    }
+
+    @Override
+    public void missed() {
+        drop();
+    }
+
+    @Override
+    public void notProposed(Throwable cause) {
+        drop();
+    }
+
+    @Override
+    public StreamLeader stream() {
+        return stream;
+    }
+
+    @Override
+    public String reply() {
+        return messages.getFirst().reply();
+    }
+
+    @Override
+    public byte[] record() {
+        return record;
+    }
+}

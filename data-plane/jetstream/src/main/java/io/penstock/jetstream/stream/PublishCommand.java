@@ -1,0 +1,201 @@
+package io.penstock.jetstream.stream;
+
+import io.penstock.broker.internal.InboundMessage;
+import io.penstock.jetstream.state.BatchPart;
+import io.penstock.jetstream.state.BatchRecord;
+import io.penstock.jetstream.state.ByteWriter;
+import io.penstock.jetstream.state.LegacyHeaders;
+import io.penstock.jetstream.state.PublishResult;
+import io.penstock.jetstream.state.RecordType;
+import io.penstock.jetstream.state.StreamSet;
+import io.penstock.protocol.jetstream.JsError;
+
+/**
+ * A message on its way into a stream: the record of the log, made once on the publisher's event loop, and whom to
+ * answer.
+ */
+public final class PublishCommand implements Incoming {
+    /** Bytes a store counts for a message beside its subject, headers and payload, at most. */
+    private static final int STORING_OVERHEAD = 34;
+
+    private final StreamLeader stream;
+    private final String subject;
+    private final String reply;
+    private final byte[] record;
+    private final int headersOffset;
+    private final int payloadOffset;
+
+    /** The atomic batch it belongs to, or null. */
+    private final BatchPart batch;
+
+    /** The fast batch it belongs to, or null. */
+    private final FastBatchPart fast;
+
+    /** Owned by the loop, as {@link #early}. */
+    private boolean met;
+
+    private boolean early;
+    private StreamQuota.Verdict verdict = StreamQuota.Verdict.OPEN;
+
+    private PublishCommand(
+            StreamLeader stream, String subject, String reply, byte[] record, int headersOffset, int payloadOffset) {
+        this.stream = stream;
+        this.subject = subject;
+        this.reply = reply;
+        this.record = record;
+        this.headersOffset = headersOffset;
+        this.payloadOffset = payloadOffset;
+        this.fast = FastBatchPart.of(reply, record, headersOffset, payloadOffset - headersOffset);
+        this.batch = payloadOffset == headersOffset || fast != null
+                ? null
+                : BatchPart.of(record, headersOffset, payloadOffset - headersOffset);
+    }
+
+    /** Copies the message; on the publisher's event loop. */
+    static PublishCommand of(StreamLeader stream, InboundMessage message) {
+        String subject = message.subject();
+        int headers = message.headersLength();
+        int payload = message.payloadLength();
+        int head = 1
+                + ByteWriter.varintBytes(stream.id())
+                + ByteWriter.varintBytes(subject.length())
+                + subject.length()
+                + ByteWriter.varintBytes(headers);
+        ByteWriter out = new ByteWriter(head + headers + payload);
+        out.u8(RecordType.PUBLISH.code()).varint(stream.id()).latin(subject).varint(headers);
+        int headersAt = out.reserve(headers);
+        int payloadAt = out.reserve(payload);
+        byte[] record = out.array();
+        if (headers > 0) {
+            message.copyHeaders(record, headersAt);
+            if (!LegacyHeaders.agree(record, headersAt, headers)) {
+                record[0] = (byte) RecordType.PUBLISH_V2.code();
+            }
+        }
+        if (payload > 0) {
+            message.copyPayload(record, payloadAt);
+        }
+        return new PublishCommand(stream, subject, message.reply(), record, headersAt, payloadAt);
+    }
+
+    @Override
+    public void missed() {
+        drop();
+        if (batch == null) {
+            stream.notTaken(reply);
+        }
+        // The other group hears of a batch by itself; a second message of one place would end it.
+    }
+
+    /** Whether its stream sees it for the first time; true once. */
+    boolean met() {
+        boolean first = !met;
+        met = true;
+        return first;
+    }
+
+    /** It came before the group the stream moves to can have heard any. */
+    void cameEarly() {
+        early = true;
+    }
+
+    public StreamQuota.Verdict verdict() {
+        return verdict;
+    }
+
+    public void verdict(StreamQuota.Verdict decided) {
+        verdict = decided;
+    }
+
+    boolean early() {
+        return early;
+    }
+
+    @Override
+    public void drop() {
+        stream.ingest().done(cost());
+    }
+
+    /** The batch it belongs to, or null. */
+    public BatchPart batch() {
+        return batch;
+    }
+
+    /** The fast batch it belongs to, or null. */
+    FastBatchPart fast() {
+        return fast;
+    }
+
+    /** On the loop. */
+    @Override
+    public void run() {
+        stream.publish(this);
+    }
+
+    @Override
+    public void applied(Object result) {
+        if (result == StreamSet.GONE && stream.account().host().clustered()) {
+            // It moved on meanwhile, and the message follows it.
+            stream.park(this);
+            return;
+        }
+        drop();
+        switch (result) {
+            case PublishResult published -> stream.replies().published(this, published);
+            case StreamSet.Refused refused -> stream.refuse(reply, refused.error());
+            case null, default -> stream.refuse(reply, JsError.STREAM_INVALID.of());
+        }
+    }
+
+    /** What the message counts for while it waits, at least what it will count for once stored. */
+    public int cost() {
+        return record.length + STORING_OVERHEAD;
+    }
+
+    String subject() {
+        return subject;
+    }
+
+    @Override
+    public StreamLeader stream() {
+        return stream;
+    }
+
+    @Override
+    public String reply() {
+        return reply;
+    }
+
+    /** The record: type, stream, subject, headers, payload. */
+    @Override
+    public byte[] record() {
+        return record;
+    }
+
+    int headersOffset() {
+        return headersOffset;
+    }
+
+    int headersLength() {
+        return payloadOffset - headersOffset;
+    }
+
+    int payloadOffset() {
+        return payloadOffset;
+    }
+
+    int payloadLength() {
+        return record.length - payloadOffset;
+    }
+
+    /** Appends this message to the record of a batch; {@code newHeaders} replaces its headers unless it is null. */
+    void addToBatch(ByteWriter out, byte[] newHeaders) {
+        byte[] bytes = record();
+        if (newHeaders != null) {
+            BatchRecord.add(out, subject(), newHeaders, bytes, payloadOffset(), payloadLength());
+        } else {
+            BatchRecord.add(
+                    out, subject(), bytes, headersOffset(), headersLength(), bytes, payloadOffset(), payloadLength());
+        }
+    }
+}

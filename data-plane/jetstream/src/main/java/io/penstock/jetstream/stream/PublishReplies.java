@@ -1,0 +1,115 @@
+package io.penstock.jetstream.stream;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.state.BatchResult;
+import io.penstock.jetstream.state.Headers;
+import io.penstock.jetstream.state.PublishResult;
+import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.JetStreamJson;
+import io.penstock.protocol.jetstream.JsError;
+
+/** Tells a stream's publishers what became of their messages, and republishes those that were stored. Owned by the loop. */
+final class PublishReplies {
+    private static final byte[] TOO_MANY = Headers.status("429 Too Many Requests", "");
+    private static final byte[] NOT_TAKEN = Headers.status("503", "");
+
+    private final HostedAccount account;
+    private final StreamMachine machine;
+    private final PubAcks pubAcks;
+    private final Republisher republisher;
+
+    PublishReplies(HostedAccount account, StreamMachine machine, String domain) {
+        this.account = account;
+        this.machine = machine;
+        this.pubAcks = new PubAcks(machine.config().name(), domain);
+        this.republisher = new Republisher(account, machine);
+    }
+
+    void reconfigured() {
+        republisher.configure();
+    }
+
+    private void send(String reply, byte[] headers, byte[] payload) {
+        if (wanted(reply)) {
+            account.send(reply, null, headers, payload);
+        }
+    }
+
+    private boolean wanted(String reply) {
+        return reply != null && !machine.config().noAck();
+    }
+
+    void published(PublishCommand command, PublishResult result) {
+        if (result.error != null) {
+            refuse(command.reply(), result.error);
+        } else if (wanted(command.reply())) {
+            send(command.reply(), Headers.NONE, pubAcks.accepted(result.sequence, result.duplicate));
+        }
+        republish(command, result);
+    }
+
+    void republish(PublishCommand command, PublishResult result) {
+        if (result.stored && machine.config().republish() != null) {
+            republisher.republish(command, result);
+        }
+    }
+
+    /** An atomic batch was applied. */
+    void committed(BatchCommit batch, BatchResult result) {
+        if (result.error() != null) {
+            refuse(batch.reply(), result.error());
+            return;
+        }
+        send(batch.reply(), Headers.NONE, pubAcks.committed(result.sequence(), false, batch.id(), batch.count()));
+        if (machine.config().republish() != null) {
+            republisher.republish(batch, result);
+        }
+    }
+
+    void refuse(String reply, ApiError error) {
+        if (wanted(reply)) {
+            send(reply, Headers.NONE, pubAcks.refused(error));
+        }
+    }
+
+    void overloaded(String reply) {
+        if (wanted(reply)) {
+            send(reply, TOO_MANY, pubAcks.refused(JsError.STREAM_TOO_MANY_REQUESTS.of()));
+        }
+    }
+
+    void notTaken(String reply) {
+        send(reply, NOT_TAKEN, Headers.NONE);
+    }
+
+    // --- fast batches -----------------------------------------------------------------------------------------
+
+    /** The batch is stored up to {@code sequence}; the next acknowledgement comes {@code messages} later. */
+    void flowAck(String reply, long sequence, int messages) {
+        flow(reply, event("ack").put("seq", sequence).put("msgs", messages));
+    }
+
+    void flowGap(String reply, long expected, long sequence) {
+        flow(reply, event("gap").put("last_seq", expected).put("seq", sequence));
+    }
+
+    void flowError(String reply, long sequence, ApiError error) {
+        flow(reply, event("err").put("seq", sequence).set("error", JetStreamJson.tree(error)));
+    }
+
+    /** @param id as bytes of the wire */
+    void batchEnded(String reply, long streamSequence, boolean duplicate, String id, long count) {
+        send(reply, Headers.NONE, pubAcks.committed(streamSequence, duplicate, Subjects.toUtf8(id), count));
+    }
+
+    private static ObjectNode event(String type) {
+        return JetStreamJson.object().put("type", type);
+    }
+
+    private void flow(String reply, ObjectNode event) {
+        send(reply, Headers.NONE, JetStreamJson.write(event));
+    }
+}

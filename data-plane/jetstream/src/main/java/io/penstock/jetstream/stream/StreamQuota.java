@@ -1,0 +1,95 @@
+package io.penstock.jetstream.stream;
+
+import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.jetstream.quota.Quota;
+import io.penstock.jetstream.quota.QuotaKey;
+import io.penstock.protocol.jetstream.StreamConfig;
+
+/**
+ * Takes room for a stream's messages from the account's pooled limit. A stream with {@code max_bytes} has taken its room
+ * in advance. Owned by the loop.
+ */
+public final class StreamQuota {
+    /** What the pooled limit says to a message. */
+    public enum Verdict {
+        /** It has not been asked. */
+        OPEN,
+        /** The message takes no room from a pooled limit. */
+        EXEMPT,
+        /** The message has its room. */
+        GRANTED,
+        /** There is no room. */
+        REFUSED
+    }
+
+    private final StreamLeader stream;
+
+    /** What {@link #key} and {@link #quota} were worked out from. */
+    private JetStreamLimits limits;
+
+    private StreamConfig config;
+    private QuotaKey key;
+
+    /** Null while messages need no room. */
+    private Quota quota;
+
+    /** Where messages wait. Later ones queue there too, whatever changes meanwhile, so that they stay in order. */
+    private Quota queue;
+
+    private long waitingBytes;
+
+    StreamQuota(StreamLeader stream) {
+        this.stream = stream;
+    }
+
+    /** Whether the message has its verdict. Otherwise it comes to the stream again with one. */
+    boolean passes(PublishCommand command) {
+        if (command.verdict() != Verdict.OPEN) {
+            return true;
+        }
+        if (limits != stream.account().limits() || config != stream.machine().config()) {
+            configure();
+        }
+        long amount = quota == null ? 0 : key.weigh(config, command.cost());
+        Verdict passed = quota == null ? Verdict.EXEMPT : Verdict.GRANTED;
+        if (waitingBytes == 0) {
+            if (quota == null || quota.tryTake(amount)) {
+                command.verdict(passed);
+                return true;
+            }
+            queue = quota;
+        }
+        waitingBytes += command.cost();
+        queue.take(amount, granted -> {
+            waitingBytes -= command.cost();
+            command.verdict(granted ? passed : Verdict.REFUSED);
+            command.run();
+        });
+        return false;
+    }
+
+    private void configure() {
+        limits = stream.account().limits();
+        config = stream.machine().config();
+        key = limits == null ? null : QuotaKey.bytes(limits, config);
+        boolean needsRoom = key != null
+                && key.limit(limits) >= 0
+                && config.maxBytes() <= 0
+                && !limits.restriction().blocksGrowth();
+        quota = needsRoom ? stream.account().quotas().of(key) : null;
+    }
+
+    /** Runs this when the messages that wait now have their verdicts. */
+    public void afterWaiting(Runnable action) {
+        if (waitingBytes == 0) {
+            action.run();
+        } else {
+            queue.take(0, granted -> action.run());
+        }
+    }
+
+    /** Bytes that have their room and are not stored yet. */
+    public long arrivingBytes() {
+        return stream.machine().config().maxBytes() > 0 ? 0 : stream.ingest().bytes() - waitingBytes;
+    }
+}
