@@ -4,6 +4,7 @@ import io.penstock.consensus.link.LinkException;
 import io.penstock.consensus.link.PeerLinks;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -31,9 +32,31 @@ final class LossyLinks implements PeerLinks {
 
     @Override
     public CompletionStage<byte[]> request(String peer, String channel, byte[] payload, Duration patience) {
-        if (!loss.lost(links.self(), peer, payload)) {
-            return links.request(peer, channel, payload, patience);
-        }
+        return loss.lost(links.self(), peer, payload)
+                ? lost(patience)
+                : links.request(peer, channel, payload, patience);
+    }
+
+    @Override
+    public CompletionStage<byte[]> request(
+            String peer, String channel, byte[] head, ByteBuffer body, Duration patience) {
+        byte[] payload = ByteBuffer.allocate(head.length + body.remaining())
+                .put(head)
+                .put(body.duplicate())
+                .array();
+        return loss.lost(links.self(), peer, payload)
+                ? lost(patience)
+                : links.request(peer, channel, head, body, patience);
+    }
+
+    @Override
+    public CompletionStage<byte[]> requestUrgent(String peer, String channel, byte[] payload, Duration patience) {
+        return loss.lost(links.self(), peer, payload)
+                ? lost(patience)
+                : links.requestUrgent(peer, channel, payload, patience);
+    }
+
+    private static CompletionStage<byte[]> lost(Duration patience) {
         Executor later =
                 CompletableFuture.delayedExecutor(Math.min(patience.toMillis(), SILENCE_MILLIS), TimeUnit.MILLISECONDS);
         CompletableFuture<byte[]> never = new CompletableFuture<>();
@@ -70,6 +93,11 @@ final class LossyLinks implements PeerLinks {
     @Override
     public boolean up(String name) {
         return links.up(name);
+    }
+
+    @Override
+    public int version(String name) {
+        return links.version(name);
     }
 
     @Override

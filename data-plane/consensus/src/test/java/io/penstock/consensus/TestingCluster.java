@@ -1,6 +1,7 @@
 package io.penstock.consensus;
 
 import io.penstock.consensus.link.PeerLinks;
+import io.penstock.consensus.link.VersionRange;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,6 +55,7 @@ public final class TestingCluster {
         final Map<String, TestingReplica> replicas = new TreeMap<>();
         boolean up = true;
         int life;
+        int version = VersionRange.SUPPORTED.highest();
         Loop loop;
         TestingLinks links;
 
@@ -104,6 +106,15 @@ public final class TestingCluster {
     /** The loop of a node in its present life. */
     public GroupLoop loop(String node) {
         return node(node).loop;
+    }
+
+    /** Sets the highest version of the peer protocol that a node supports; it holds across restarts. */
+    public void version(String node, int highest) {
+        node(node).version = highest;
+    }
+
+    int agreedVersion(String one, String other) {
+        return Math.min(node(one).version, node(other).version);
     }
 
     public PeerLinks links(String node) {

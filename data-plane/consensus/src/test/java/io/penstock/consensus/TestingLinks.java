@@ -99,6 +99,11 @@ final class TestingLinks implements PeerLinks {
     }
 
     @Override
+    public int version(String peer) {
+        return up(peer) ? cluster.agreedVersion(node.name, peer) : 0;
+    }
+
+    @Override
     public void addListener(Listener listener) {
         changed();
         listeners.add(listener);

@@ -17,7 +17,9 @@ import javax.crypto.spec.SecretKeySpec;
  * numbers and names, that it knows the cluster's secret.
  */
 final class Handshake {
-    private static final int VERSION = 1;
+    /** The layout of the greeting. Nodes that do not negotiate refuse any other, and ignore bytes behind the proof. */
+    private static final int LAYOUT = 1;
+
     static final int NONCE_BYTES = 32;
 
     private Handshake() {}
@@ -28,37 +30,54 @@ final class Handshake {
      * @param life a number drawn when the process started
      * @param proof empty from the caller, who proves itself later
      */
-    record Hello(String cluster, String name, long life, byte[] nonce, byte[] proof) {
+    record Hello(String cluster, String name, long life, byte[] nonce, byte[] proof, VersionRange versions) {
+        Hello withProof(byte[] shown) {
+            return new Hello(cluster, name, life, nonce, shown, versions);
+        }
+
         byte[] encode() {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             DataOutputStream out = new DataOutputStream(bytes);
             try {
-                out.writeByte(VERSION);
+                out.writeByte(LAYOUT);
                 out.writeUTF(cluster);
                 out.writeUTF(name);
                 out.writeLong(life);
                 out.write(nonce);
                 out.writeByte(proof.length);
                 out.write(proof);
+                out.writeByte(versions.lowest());
+                out.writeByte(versions.highest());
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
             return bytes.toByteArray();
         }
 
-        /** @throws IOException when these bytes are no greeting of this version */
+        /** @throws IOException when these bytes are no greeting */
         static Hello decode(byte[] bytes) throws IOException {
             DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes));
             int version = in.readUnsignedByte();
-            if (version != VERSION) {
-                throw new IOException("version " + version + " of the peer protocol; this node speaks " + VERSION);
+            if (version != LAYOUT) {
+                throw new IOException("version " + version + " of the peer protocol; this node speaks " + LAYOUT);
             }
             String cluster = in.readUTF();
             String name = in.readUTF();
             long life = in.readLong();
             byte[] nonce = in.readNBytes(NONCE_BYTES);
             byte[] proof = in.readNBytes(in.readUnsignedByte());
-            return new Hello(cluster, name, life, nonce, proof);
+            return new Hello(cluster, name, life, nonce, proof, readVersions(in));
+        }
+
+        private static VersionRange readVersions(DataInputStream in) throws IOException {
+            if (in.available() == 0) {
+                return VersionRange.only(VersionRange.FIRST);
+            }
+            try {
+                return new VersionRange(in.readUnsignedByte(), in.readUnsignedByte());
+            } catch (IllegalArgumentException e) {
+                throw new IOException(e.getMessage(), e);
+            }
         }
     }
 

@@ -6,6 +6,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.CorruptedFrameException;
 import io.netty.handler.ssl.SslHandler;
 import io.penstock.consensus.link.LinkFrame.Kind;
 import java.io.IOException;
@@ -63,6 +64,7 @@ final class LinkConnection extends ByteToMessageDecoder {
     private final String expected;
 
     private final int backlogBytes;
+    private final FrameReader reader = new FrameReader();
     private Stage stage = Stage.GREETING;
     private Handshake.Hello own;
     private Handshake.Hello peer;
@@ -75,6 +77,9 @@ final class LinkConnection extends ByteToMessageDecoder {
 
     /** Set once, before the connection is handed out. */
     private volatile Outbox outbox;
+
+    /** Set once, before the connection is handed out. */
+    private volatile int version;
 
     private volatile long lastHeard = System.nanoTime();
 
@@ -111,6 +116,11 @@ final class LinkConnection extends ByteToMessageDecoder {
         return stage == Stage.OPEN;
     }
 
+    /** The version that both sides agreed on. */
+    int version() {
+        return version;
+    }
+
     long silentNanos() {
         return System.nanoTime() - lastHeard;
     }
@@ -132,8 +142,8 @@ final class LinkConnection extends ByteToMessageDecoder {
     }
 
     /** Sends a frame; false when too much waits already. Any thread, once the connection is established. */
-    boolean send(LinkFrame frame) {
-        return outbox.send(frame);
+    boolean send(LinkFrame frame, boolean urgent) {
+        return outbox.send(frame, urgent);
     }
 
     private ChannelFuture writeNow(LinkFrame frame) {
@@ -144,9 +154,13 @@ final class LinkConnection extends ByteToMessageDecoder {
     /** Both sides are ready; {@code greeting} is the last frame that goes past the outbox. */
     private void open(ChannelFuture greeting) {
         stage = Stage.OPEN;
+        version = own.versions().agree(peer.versions()).orElseThrow();
         boolean plain = greeting.isSuccess() && channel.pipeline().get(SslHandler.class) == null;
         outbox = new Outbox(
-                channel, plain && channel instanceof LinkChannel own ? own.socketChannel() : null, backlogBytes);
+                channel,
+                plain && channel instanceof LinkChannel own ? own.socketChannel() : null,
+                backlogBytes,
+                version >= VersionRange.FRAGMENTS);
         owner.established(this);
     }
 
@@ -172,23 +186,20 @@ final class LinkConnection extends ByteToMessageDecoder {
 
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
-        while (in.readableBytes() >= LinkFrame.PREFIX && stage != Stage.CLOSED) {
-            int length = in.getInt(in.readerIndex());
-            if (length < LinkFrame.HEADER || length > (stage == Stage.OPEN ? LinkFrame.MAX_LENGTH : 4096)) {
-                close("a frame of " + length + " bytes: this is no peer of ours");
+        // Part of a large frame is a sign of life too.
+        lastHeard = System.nanoTime();
+        while (stage != Stage.CLOSED) {
+            LinkFrame frame;
+            try {
+                frame = reader.read(in, stage == Stage.OPEN ? LinkFrame.MAX_LENGTH : 4096);
+            } catch (CorruptedFrameException e) {
+                close(e.getMessage());
                 stage = Stage.CLOSED;
                 return;
             }
-            if (in.readableBytes() < LinkFrame.PREFIX + length) {
-                return;
-            }
-            LinkFrame frame = LinkFrame.decode(in);
             if (frame == null) {
-                close("a damaged frame");
-                stage = Stage.CLOSED;
                 return;
             }
-            lastHeard = System.nanoTime();
             if (stage == Stage.OPEN) {
                 if (frame.kind() != Kind.PING) {
                     owner.received(this, frame);
@@ -223,7 +234,7 @@ final class LinkConnection extends ByteToMessageDecoder {
         if (!caller) {
             own = owner.greeting();
             byte[] proof = Handshake.proof(owner.secret(), "called", own, peer);
-            own = new Handshake.Hello(own.cluster(), own.name(), own.life(), own.nonce(), proof);
+            own = own.withProof(proof);
             stage = Stage.PROVING;
             var _ = writeNow(new LinkFrame(Kind.HELLO, 0, "", own.encode()));
             return;
@@ -234,6 +245,8 @@ final class LinkConnection extends ByteToMessageDecoder {
             refuse("node '" + hello.name() + "' answers where '" + expected + "' was expected", false);
         } else if (!Handshake.matches(Handshake.proof(owner.secret(), "called", peer, own), hello.proof())) {
             refuse("node '" + hello.name() + "' does not know the cluster's secret", false);
+        } else if (own.versions().agree(peer.versions()).isEmpty()) {
+            refuse(noCommonVersion(), true);
         } else {
             stage = Stage.WAITING;
             lastGreeting =
@@ -248,6 +261,8 @@ final class LinkConnection extends ByteToMessageDecoder {
             refuse("cluster '" + peer.cluster() + "' is not '" + own.cluster() + "'", true);
         } else if (!Handshake.matches(Handshake.proof(owner.secret(), "caller", peer, own), proof)) {
             refuse("node '" + peer.name() + "' does not know the cluster's secret", true);
+        } else if (own.versions().agree(peer.versions()).isEmpty()) {
+            refuse(noCommonVersion(), true);
         } else {
             String objection = owner.judge(this, peer);
             if (objection != null) {
@@ -257,6 +272,11 @@ final class LinkConnection extends ByteToMessageDecoder {
             proven = true;
             open(writeNow(new LinkFrame(Kind.WELCOME, 0, "", LinkFrame.NOTHING)));
         }
+    }
+
+    private String noCommonVersion() {
+        return "node '" + peer.name() + "' supports " + peer.versions() + " of the peer protocol, node '" + own.name()
+                + "' " + own.versions() + ": upgrade one release at a time";
     }
 
     private void onWelcome() {
@@ -283,9 +303,6 @@ final class LinkConnection extends ByteToMessageDecoder {
     public void channelInactive(ChannelHandlerContext context) throws Exception {
         super.channelInactive(context);
         stage = Stage.CLOSED;
-        if (outbox != null) {
-            outbox.clear();
-        }
         owner.closed(this, closeReason);
     }
 

@@ -2,7 +2,7 @@ package io.penstock.consensus.link;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.CRC32C;
 
@@ -17,12 +17,23 @@ import java.util.zip.CRC32C;
  * 17 byte  length of the channel's name
  * 18       channel, payload
  * </pre>
+ *
+ * <p>From version {@value VersionRange#FRAGMENTS} on, a large frame is sent as a BEGIN and FRAGMENTs. Urgent frames may
+ * come between them.
+ *
+ * @param body the rest of the payload of a frame that is sent; its position and content do not change
  */
-record LinkFrame(Kind kind, long id, String channel, byte[] payload) {
+record LinkFrame(Kind kind, long id, String channel, byte[] payload, ByteBuffer body) {
     static final int PREFIX = 8;
     static final int HEADER = 10;
     static final int MAX_LENGTH = 160 << 20;
     static final byte[] NOTHING = {};
+    static final int BEGIN_BYTES = 1 + Integer.BYTES;
+    static final ByteBuffer NO_BODY = ByteBuffer.allocate(0);
+
+    LinkFrame(Kind kind, long id, String channel, byte[] payload) {
+        this(kind, id, channel, payload, NO_BODY);
+    }
 
     /** What a frame is. */
     enum Kind {
@@ -43,7 +54,11 @@ record LinkFrame(Kind kind, long id, String channel, byte[] payload) {
         /** There is no answer; payload: why. */
         FAILURE(8),
         /** Sign of life. */
-        PING(9);
+        PING(9),
+        /** Announces a frame in fragments, with its number and channel; payload: its kind and payload length. */
+        BEGIN(10),
+        /** The next bytes of the payload of the announced frame. */
+        FRAGMENT(11);
 
         private static final Kind[] KINDS = values();
 
@@ -54,59 +69,72 @@ record LinkFrame(Kind kind, long id, String channel, byte[] payload) {
             this.code = code;
         }
 
-        private static Kind of(int code) {
+        static Kind of(int code) {
             return code >= 1 && code <= KINDS.length ? KINDS[code - 1] : null;
         }
     }
 
-    int size() {
-        return PREFIX + HEADER + channel.length() + payload.length;
+    int payloadLength() {
+        return payload.length + body.remaining();
     }
 
-    /** The frame as bytes; the payload is not copied when it is long. */
+    int size() {
+        return PREFIX + HEADER + channel.length() + payloadLength();
+    }
+
+    /** The most bytes that {@link #encodeFragment} writes. */
+    int fragmentSize(int length) {
+        return 2 * (PREFIX + HEADER) + channel.length() + BEGIN_BYTES + length;
+    }
+
     ByteBuf encode(ByteBufAllocator allocator) {
-        boolean apart = payload.length > 4096;
-        ByteBuf buffer = allocator.buffer(apart ? size() - payload.length : size());
-        writeHead(buffer);
-        return apart ? Unpooled.wrappedBuffer(buffer, Unpooled.wrappedBuffer(payload)) : buffer.writeBytes(payload);
+        ByteBuf buffer = allocator.buffer(size());
+        encode(buffer);
+        return buffer;
     }
 
     /** Adds the frame to a buffer. */
     void encode(ByteBuf buffer) {
-        writeHead(buffer);
-        buffer.writeBytes(payload);
+        int start = writeHeader(buffer, kind, channel);
+        writePayload(buffer, 0, payloadLength());
+        seal(buffer, start);
     }
 
-    private void writeHead(ByteBuf buffer) {
+    /** Adds a part of the payload to a buffer, behind a BEGIN if it is the first. */
+    void encodeFragment(ByteBuf buffer, int offset, int length) {
+        if (offset == 0) {
+            int begin = writeHeader(buffer, Kind.BEGIN, channel);
+            buffer.writeByte(kind.code).writeInt(payloadLength());
+            seal(buffer, begin);
+        }
+        int start = writeHeader(buffer, Kind.FRAGMENT, "");
+        writePayload(buffer, offset, length);
+        seal(buffer, start);
+    }
+
+    /** Returns where the frame starts. */
+    private int writeHeader(ByteBuf buffer, Kind written, String name) {
         int start = buffer.writerIndex();
-        buffer.writeInt(HEADER + channel.length() + payload.length).writeInt(0);
-        buffer.writeByte(kind.code).writeLong(id).writeByte(channel.length());
-        buffer.writeBytes(channel.getBytes(StandardCharsets.ISO_8859_1));
-        CRC32C crc = new CRC32C();
-        crc.update(buffer.nioBuffer(start + PREFIX, HEADER + channel.length()));
-        crc.update(payload, 0, payload.length);
-        buffer.setInt(start + 4, (int) crc.getValue());
+        buffer.writeZero(PREFIX).writeByte(written.code).writeLong(id).writeByte(name.length());
+        buffer.writeCharSequence(name, StandardCharsets.ISO_8859_1);
+        return start;
     }
 
-    /** Reads a frame that lies in the buffer as a whole; null when it is damaged. */
-    static LinkFrame decode(ByteBuf buffer) {
-        int length = buffer.readInt();
-        int checksum = buffer.readInt();
+    private void writePayload(ByteBuf buffer, int offset, int length) {
+        int first = Math.clamp((long) payload.length - offset, 0, length);
+        if (first > 0) {
+            buffer.writeBytes(payload, offset, first);
+        }
+        if (first < length) {
+            buffer.writeBytes(body.slice(body.position() + offset + first - payload.length, length - first));
+        }
+    }
+
+    /** Sets length and checksum. */
+    private static void seal(ByteBuf buffer, int start) {
+        int length = buffer.writerIndex() - start - PREFIX;
         CRC32C crc = new CRC32C();
-        crc.update(buffer.nioBuffer(buffer.readerIndex(), length));
-        if (length < HEADER || (int) crc.getValue() != checksum) {
-            return null;
-        }
-        Kind kind = Kind.of(buffer.readByte());
-        long id = buffer.readLong();
-        int nameLength = buffer.readUnsignedByte();
-        if (kind == null || nameLength > length - HEADER) {
-            return null;
-        }
-        String channel =
-                buffer.readCharSequence(nameLength, StandardCharsets.ISO_8859_1).toString();
-        byte[] payload = new byte[length - HEADER - nameLength];
-        buffer.readBytes(payload);
-        return new LinkFrame(kind, id, channel, payload);
+        crc.update(buffer.internalNioBuffer(start + PREFIX, length));
+        buffer.setInt(start, length).setInt(start + Integer.BYTES, (int) crc.getValue());
     }
 }

@@ -10,7 +10,8 @@ package io.penstock.consensus.link;
  * @param trust the secret and the certificates
  * @param doubtMillis time without a sign of life after which listeners hear that a peer is silent; default 1,500
  * @param silenceMillis time without a sign of life after which a link counts as lost; default 3,000
- * @param backlogBytes bytes that may wait to be sent to a peer; default 64 MiB
+ * @param backlogBytes bytes that may wait to be sent to a peer; default a sixteenth of the heap, 16 to 64 MiB
+ * @param versions the versions of the peer protocol that this node offers; default all that it supports
  */
 public record LinkOptions(
         String name,
@@ -20,14 +21,40 @@ public record LinkOptions(
         LinkTrust trust,
         int doubtMillis,
         int silenceMillis,
-        int backlogBytes) {
+        int backlogBytes,
+        VersionRange versions) {
+
+    public LinkOptions(
+            String name,
+            String cluster,
+            String host,
+            int port,
+            LinkTrust trust,
+            int doubtMillis,
+            int silenceMillis,
+            int backlogBytes) {
+        this(name, cluster, host, port, trust, doubtMillis, silenceMillis, backlogBytes, VersionRange.SUPPORTED);
+    }
+
+    public LinkOptions withVersions(VersionRange offered) {
+        return new LinkOptions(name, cluster, host, port, trust, doubtMillis, silenceMillis, backlogBytes, offered);
+    }
 
     /** Links on loopback and a free port. */
     public static LinkOptions local(String name, String cluster, LinkTrust trust) {
-        return new LinkOptions(name, cluster, "127.0.0.1", 0, trust, 1_500, 3_000, 64 << 20);
+        return new LinkOptions(
+                name,
+                cluster,
+                "127.0.0.1",
+                0,
+                trust,
+                1_500,
+                3_000,
+                Math.clamp(Runtime.getRuntime().maxMemory() / 16, 16 << 20, 64 << 20));
     }
 
     public LinkOptions withAddress(String newHost, int newPort) {
-        return new LinkOptions(name, cluster, newHost, newPort, trust, doubtMillis, silenceMillis, backlogBytes);
+        return new LinkOptions(
+                name, cluster, newHost, newPort, trust, doubtMillis, silenceMillis, backlogBytes, versions);
     }
 }

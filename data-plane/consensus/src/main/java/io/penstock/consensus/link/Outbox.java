@@ -5,26 +5,23 @@ import io.netty.channel.Channel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What waits to be sent over a connection. Any thread.
+ * Sends the frames of a connection, one batch at a time. Any thread.
  *
- * <p>Whoever finds nobody writing writes to the socket itself, and takes with it what others add meanwhile: that saves
- * waking the link's thread for each frame. What the socket does not take the link's thread writes once it can, and all
- * else waits for that. With TLS every frame goes through the link's thread.
+ * <p>A sender that finds nobody writing writes to the socket itself, including what others add meanwhile: that saves
+ * waking the link's thread for each frame. The link's thread takes over when the socket is full or the sender has written
+ * a few batches. With TLS every frame goes through the link's thread.
  */
 final class Outbox {
     private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
 
-    /** Frames written at once, as long as there is more than one. */
-    private static final int BATCH_BYTES = 256 << 10;
+    /** Batches that a thread writes before it returns to its own work. */
+    private static final int BATCHES_IN_A_ROW = 4;
 
     private final Channel channel;
     private final int backlogBytes;
@@ -32,7 +29,7 @@ final class Outbox {
     /** Null when only the link's thread may write. */
     private final SocketChannel socket;
 
-    private final ConcurrentLinkedQueue<LinkFrame> frames = new ConcurrentLinkedQueue<>();
+    private final FrameQueue frames;
 
     /** Somebody writes, or is about to; stays so after a failure. */
     private final AtomicBoolean taken = new AtomicBoolean();
@@ -41,26 +38,30 @@ final class Outbox {
 
     /**
      * @param socket where to write, or null to leave it to the channel
-     * @param backlogBytes what may wait, but for a single frame that is larger
+     * @param backlogBytes what may wait, but for a single frame that is larger; urgent frames are small and may exceed it
+     * @param fragments whether the peer reads fragments
      */
-    Outbox(Channel channel, SocketChannel socket, int backlogBytes) {
+    Outbox(Channel channel, SocketChannel socket, int backlogBytes, boolean fragments) {
         this.channel = channel;
         this.socket = socket;
         this.backlogBytes = backlogBytes;
+        this.frames = new FrameQueue(fragments);
     }
 
     /** Sends a frame now or as soon as it can be; false when too much waits already, but never for a FAILURE. */
-    boolean send(LinkFrame frame) {
+    boolean send(LinkFrame frame, boolean urgent) {
         int size = frame.size();
         long waiting = waitingBytes.addAndGet(size);
-        if (waiting > backlogBytes && waiting > size && frame.kind() != LinkFrame.Kind.FAILURE) {
+        // One frame of the largest size may be among those that wait.
+        long limit = urgent ? (long) backlogBytes + LinkFrame.MAX_LENGTH : backlogBytes;
+        if (waiting > limit && waiting > size && frame.kind() != LinkFrame.Kind.FAILURE) {
             waitingBytes.addAndGet(-size);
             return false;
         }
-        frames.add(frame);
+        frames.add(frame, urgent);
         if (taken.compareAndSet(false, true)) {
             if (socket == null) {
-                channel.eventLoop().execute(this::drain);
+                channel.eventLoop().execute(this::write);
             } else {
                 write();
             }
@@ -68,34 +69,26 @@ final class Outbox {
         return true;
     }
 
-    /** The connection is gone. */
-    void clear() {
-        frames.clear();
-    }
-
-    /** On the link's thread. */
-    private void drain() {
-        taken.set(false);
-        boolean any = false;
-        for (LinkFrame frame; (frame = frames.poll()) != null; ) {
-            int size = frame.size();
-            channel.write(frame.encode(channel.alloc())).addListener(written -> waitingBytes.addAndGet(-size));
-            any = true;
-        }
-        if (any) {
-            channel.flush();
-        }
-    }
-
-    /** By whoever has taken it. */
+    /** By whoever has set {@link #taken}. */
     private void write() {
-        List<LinkFrame> batch = new ArrayList<>();
+        try {
+            writeBatches();
+        } catch (RuntimeException | OutOfMemoryError e) {
+            // Frames may be lost, and later ones must not arrive without them.
+            var _ = channel.close();
+            throw e;
+        }
+    }
+
+    private void writeBatches() {
+        int batches = 0;
         do {
-            int size;
-            while ((size = poll(batch)) > 0) {
-                ByteBuf bytes = encode(batch, size);
-                batch.clear();
-                if (!write(bytes, size)) {
+            for (FrameQueue.Batch batch; (batch = frames.take(channel.alloc())) != null; ) {
+                if (!write(batch)) {
+                    return;
+                }
+                if (++batches == BATCHES_IN_A_ROW) {
+                    channel.eventLoop().execute(this::write);
                     return;
                 }
             }
@@ -103,47 +96,38 @@ final class Outbox {
         } while (!frames.isEmpty() && taken.compareAndSet(false, true));
     }
 
-    private int poll(List<LinkFrame> batch) {
-        int size = 0;
-        for (LinkFrame frame; size < BATCH_BYTES && (frame = frames.poll()) != null; ) {
-            batch.add(frame);
-            size += frame.size();
+    /** Whether the socket took all; otherwise the link's thread goes on, or nobody can. */
+    private boolean write(FrameQueue.Batch batch) {
+        ByteBuf bytes = batch.bytes();
+        if (socket == null) {
+            writeThroughChannel(batch);
+            return false;
         }
-        return size;
-    }
-
-    private ByteBuf encode(List<LinkFrame> batch, int size) {
-        ByteBuf bytes = channel.alloc().directBuffer(size);
-        for (LinkFrame frame : batch) {
-            frame.encode(bytes);
-        }
-        return bytes;
-    }
-
-    /** Whether the socket took all; otherwise somebody else goes on, or nobody can. */
-    private boolean write(ByteBuf bytes, int size) {
         try {
-            ByteBuffer left = bytes.internalNioBuffer(bytes.readerIndex(), size);
-            socket.write(left);
-            if (!left.hasRemaining()) {
-                bytes.release();
-                waitingBytes.addAndGet(-size);
-                return true;
-            }
-            bytes.skipBytes(size - left.remaining());
+            ByteBuffer left = bytes.internalNioBuffer(bytes.readerIndex(), bytes.readableBytes());
+            bytes.skipBytes(socket.write(left));
         } catch (IOException e) {
             bytes.release();
             LOG.debug("a link cannot be written to", e);
             var _ = channel.close();
             return false;
         }
-        channel.eventLoop()
-                .execute(() -> channel.writeAndFlush(bytes).addListener(written -> {
-                    waitingBytes.addAndGet(-size);
-                    if (written.isSuccess()) {
-                        write();
-                    }
-                }));
-        return false;
+        if (bytes.isReadable()) {
+            channel.eventLoop().execute(() -> writeThroughChannel(batch));
+            return false;
+        }
+        bytes.release();
+        waitingBytes.addAndGet(-batch.frameBytes());
+        return true;
+    }
+
+    /** On the link's thread. */
+    private void writeThroughChannel(FrameQueue.Batch batch) {
+        channel.writeAndFlush(batch.bytes()).addListener(written -> {
+            waitingBytes.addAndGet(-batch.frameBytes());
+            if (written.isSuccess()) {
+                channel.eventLoop().execute(this::write);
+            }
+        });
     }
 }

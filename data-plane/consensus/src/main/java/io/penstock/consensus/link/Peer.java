@@ -3,6 +3,7 @@ package io.penstock.consensus.link;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ConnectTimeoutException;
 import java.net.ConnectException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.Map;
@@ -60,6 +61,11 @@ final class Peer {
         return connection != null;
     }
 
+    int version() {
+        LinkConnection present = connection;
+        return present == null ? 0 : present.version();
+    }
+
     boolean known() {
         return host != null && !forgotten;
     }
@@ -70,7 +76,7 @@ final class Peer {
 
     // --- requests, any thread -------------------------------------------------------------------------------------
 
-    CompletableFuture<byte[]> request(String channel, byte[] payload, Duration patience) {
+    CompletableFuture<byte[]> request(String channel, byte[] head, ByteBuffer body, boolean urgent, Duration patience) {
         LinkConnection present = connection;
         if (present == null) {
             return links.failedLater(new LinkException(LinkException.Reason.DOWN, "no link to " + name));
@@ -78,7 +84,7 @@ final class Peer {
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
         long id = ids.incrementAndGet();
         waiting.put(id, new Waiting(present, System.nanoTime() + patience.toNanos(), answer));
-        if (!present.send(new LinkFrame(LinkFrame.Kind.REQUEST, id, channel, payload))) {
+        if (!present.send(new LinkFrame(LinkFrame.Kind.REQUEST, id, channel, head, body), urgent)) {
             waiting.remove(id);
             return links.failedLater(
                     new LinkException(LinkException.Reason.BUSY, "too much waits to be sent to " + name));
@@ -92,7 +98,7 @@ final class Peer {
 
     boolean send(String channel, byte[] payload) {
         LinkConnection present = connection;
-        return present != null && present.send(new LinkFrame(LinkFrame.Kind.NOTICE, 0, channel, payload));
+        return present != null && present.send(new LinkFrame(LinkFrame.Kind.NOTICE, 0, channel, payload), false);
     }
 
     void answered(LinkFrame frame) {
@@ -166,7 +172,7 @@ final class Peer {
         tellRefusal = false;
         lastComplaint = "";
         if (present == null) {
-            LOG.info("link to {} is up", name);
+            LOG.info("link to {} is up, version {}", name, fresh.version());
             links.tellUp(name);
         }
     }
@@ -279,7 +285,7 @@ final class Peer {
             present.close("nothing heard for "
                     + Duration.ofNanos(present.silentNanos()).toMillis() + " ms");
         } else if (present != null && ping) {
-            present.send(new LinkFrame(LinkFrame.Kind.PING, 0, "", LinkFrame.NOTHING));
+            present.send(new LinkFrame(LinkFrame.Kind.PING, 0, "", LinkFrame.NOTHING), true);
         }
         for (Iterator<Waiting> each = waiting.values().iterator(); each.hasNext(); ) {
             Waiting asked = each.next();

@@ -2,7 +2,9 @@ package io.penstock.consensus.link;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
@@ -29,6 +31,12 @@ public interface PeerLinks extends AutoCloseable {
     /** Whether there is a link now. */
     boolean up(String name);
 
+    /**
+     * The version of the peer protocol agreed with a peer, see {@link VersionRange}; 0 while there is no link. A peer that
+     * restarts may come back with another version.
+     */
+    int version(String name);
+
     /** Hears of links from now on, and at once of those that are up. */
     void addListener(Listener listener);
 
@@ -52,6 +60,19 @@ public interface PeerLinks extends AutoCloseable {
      *     what is added to it may run at once, here
      */
     CompletionStage<byte[]> request(String peer, String channel, byte[] payload, Duration patience);
+
+    /** Asks a peer with a payload in two parts, which the peer receives as one. Neither part may change afterwards. */
+    default CompletionStage<byte[]> request(
+            String peer, String channel, byte[] head, ByteBuffer body, Duration patience) {
+        byte[] payload = Arrays.copyOf(head, head.length + body.remaining());
+        body.get(body.position(), payload, head.length, body.remaining());
+        return request(peer, channel, payload, patience);
+    }
+
+    /** Asks a peer with a small request that may overtake requests and replies that are not urgent. */
+    default CompletionStage<byte[]> requestUrgent(String peer, String channel, byte[] payload, Duration patience) {
+        return request(peer, channel, payload, patience);
+    }
 
     /** Sends a request that wants no answer; false when the link is down or overloaded. */
     boolean send(String peer, String channel, byte[] payload);
@@ -95,6 +116,11 @@ public interface PeerLinks extends AutoCloseable {
 
         /** Answers it, once; any thread. Nothing happens when no answer is wanted or the link is gone. */
         void reply(byte[] payload);
+
+        /** As {@link #reply}, for a small answer that may overtake what is not urgent. */
+        default void replyUrgent(byte[] payload) {
+            reply(payload);
+        }
 
         /** Tells the peer that there is no answer, and why. */
         void fail(String reason);

@@ -2,6 +2,7 @@ package io.penstock.consensus.link;
 
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelInitializer;
@@ -15,6 +16,7 @@ import io.penstock.storage.StorageException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -96,6 +98,7 @@ public final class TcpPeerLinks implements PeerLinks {
 
     private void prepare(SocketChannel channel, LinkConnection connection, InetSocketAddress called) {
         channel.config().setTcpNoDelay(true).setKeepAlive(true);
+        channel.config().setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(2048, 2048, FrameQueue.BATCH_BYTES));
         SslHandler tls = options.trust().encrypt(channel, called);
         if (tls != null) {
             channel.pipeline().addLast(tls);
@@ -147,6 +150,12 @@ public final class TcpPeerLinks implements PeerLinks {
     }
 
     @Override
+    public int version(String name) {
+        Peer peer = peers.get(name);
+        return peer == null ? 0 : peer.version();
+    }
+
+    @Override
     public void addListener(Listener listener) {
         onLoop(() -> {
             listeners.add(listener);
@@ -173,11 +182,27 @@ public final class TcpPeerLinks implements PeerLinks {
 
     @Override
     public CompletionStage<byte[]> request(String name, String channel, byte[] payload, Duration patience) {
+        return request(name, channel, payload, LinkFrame.NO_BODY, false, patience);
+    }
+
+    @Override
+    public CompletionStage<byte[]> request(
+            String name, String channel, byte[] head, ByteBuffer body, Duration patience) {
+        return request(name, channel, head, body, false, patience);
+    }
+
+    @Override
+    public CompletionStage<byte[]> requestUrgent(String name, String channel, byte[] payload, Duration patience) {
+        return request(name, channel, payload, LinkFrame.NO_BODY, true, patience);
+    }
+
+    private CompletionStage<byte[]> request(
+            String name, String channel, byte[] head, ByteBuffer body, boolean urgent, Duration patience) {
         Peer peer = peers.get(name);
         if (peer == null) {
             return failedLater(new LinkException(LinkException.Reason.DOWN, "no peer of the name '" + name + "'"));
         }
-        return peer.request(channel, payload, patience);
+        return peer.request(channel, head, body, urgent, patience);
     }
 
     @Override
@@ -303,7 +328,7 @@ public final class TcpPeerLinks implements PeerLinks {
         public Handshake.Hello greeting() {
             byte[] nonce = new byte[Handshake.NONCE_BYTES];
             random.nextBytes(nonce);
-            return new Handshake.Hello(options.cluster(), self(), life, nonce, LinkFrame.NOTHING);
+            return new Handshake.Hello(options.cluster(), self(), life, nonce, LinkFrame.NOTHING, options.versions());
         }
 
         @Override
@@ -390,17 +415,22 @@ public final class TcpPeerLinks implements PeerLinks {
 
         @Override
         public void reply(byte[] payload) {
-            answer(LinkFrame.Kind.REPLY, payload);
+            answer(LinkFrame.Kind.REPLY, payload, false);
+        }
+
+        @Override
+        public void replyUrgent(byte[] payload) {
+            answer(LinkFrame.Kind.REPLY, payload, true);
         }
 
         @Override
         public void fail(String reason) {
-            answer(LinkFrame.Kind.FAILURE, reason.getBytes(StandardCharsets.UTF_8));
+            answer(LinkFrame.Kind.FAILURE, reason.getBytes(StandardCharsets.UTF_8), false);
         }
 
-        private void answer(LinkFrame.Kind kind, byte[] payload) {
+        private void answer(LinkFrame.Kind kind, byte[] payload, boolean urgent) {
             if (frame.kind() == LinkFrame.Kind.REQUEST
-                    && !connection.send(new LinkFrame(kind, frame.id(), "", payload))) {
+                    && !connection.send(new LinkFrame(kind, frame.id(), "", payload), urgent)) {
                 // Who asked for a copy of the state to be installed would wait for half an hour.
                 fail("the answer was dropped: too much waits to be sent");
             }

@@ -4,16 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
@@ -22,6 +27,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -410,5 +416,121 @@ class TcpPeerLinksTest {
         var second = a.request("b", "large", bytes("second"), Duration.ofHours(1));
 
         assertThat(second.handle((answer, failure) -> "an outcome")).succeedsWithin(PATIENCE);
+    }
+
+    @Test
+    void agreesOnTheHighestCommonVersionAndRefusesAPeerWithNone() throws Exception {
+        TcpPeerLinks a = open(patient("a").withVersions(new VersionRange(2, 4)));
+        TcpPeerLinks b = open(patient("b").withVersions(new VersionRange(1, 3)));
+        Events atA = listen(a);
+        Events atB = listen(b);
+        assertThat(a.version("b")).isZero();
+        call(a, b);
+        atA.expect("up b");
+        atB.expect("up a");
+        assertThat(List.of(a.version("b"), b.version("a"))).containsOnly(3);
+
+        try (Socket old = new Socket(InetAddress.getLoopbackAddress(), a.port())) {
+            ByteBuffer last = greetWithoutRange(old);
+            assertThat(last.get(0)).as("GOODBYE").isEqualTo((byte) 4);
+            assertThat(new String(last.array(), StandardCharsets.UTF_8))
+                    .contains("supports version 1", "versions 2 to 4");
+        }
+    }
+
+    @Test
+    void takesANodeThatSendsNoRangeAndSendsItNoFragments() throws Exception {
+        TcpPeerLinks a = open("a");
+        Events atA = listen(a);
+        try (Socket old = new Socket(InetAddress.getLoopbackAddress(), a.port())) {
+            assertThat(greetWithoutRange(old).get(0)).as("WELCOME").isEqualTo((byte) 3);
+            atA.expect("up old");
+            assertThat(a.version("old")).isEqualTo(1);
+
+            assertThat(a.send("old", "c", new byte[1 << 20])).isTrue();
+            ByteBuffer frame = readFrame(old);
+            while (frame.get(0) == 9) {
+                frame = readFrame(old);
+            }
+            assertThat(frame.get(0)).as("NOTICE").isEqualTo((byte) 6);
+            assertThat(frame.capacity()).isEqualTo(10 + 1 + (1 << 20));
+        }
+    }
+
+    /** Greets in the bytes of version 1, checks the answer as that version does, and returns the frame that ends it. */
+    private static ByteBuffer greetWithoutRange(Socket socket) throws IOException {
+        socket.setSoTimeout(60_000);
+        byte[] nonce = new byte[32];
+        ByteArrayOutputStream hello = new ByteArrayOutputStream();
+        DataOutputStream out = new DataOutputStream(hello);
+        out.writeByte(1);
+        out.writeUTF("C1");
+        out.writeUTF("old");
+        out.writeLong(7);
+        out.write(nonce);
+        out.writeByte(0);
+        writeFrame(socket, 1, hello.toByteArray());
+
+        byte[] answer = readFrame(socket).array();
+        assertThat(answer[10]).as("the only version that an old node takes").isEqualTo((byte) 1);
+        Handshake.Hello called = Handshake.Hello.decode(Arrays.copyOfRange(answer, 10, answer.length));
+        Handshake.Hello own = Handshake.Hello.decode(hello.toByteArray());
+        assertThat(called.proof()).isEqualTo(Handshake.proof("secret", "called", called, own));
+        writeFrame(socket, 2, Handshake.proof("secret", "caller", own, called));
+        return readFrame(socket);
+    }
+
+    private static void writeFrame(Socket socket, int kind, byte[] payload) throws IOException {
+        byte[] content = ByteBuffer.allocate(10 + payload.length)
+                .put(0, (byte) kind)
+                .put(10, payload)
+                .array();
+        CRC32C crc = new CRC32C();
+        crc.update(content);
+        socket.getOutputStream()
+                .write(ByteBuffer.allocate(8 + content.length)
+                        .putInt(content.length)
+                        .putInt((int) crc.getValue())
+                        .put(content)
+                        .array());
+    }
+
+    private static ByteBuffer readFrame(Socket socket) throws IOException {
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        int length = in.readInt();
+        int checksum = in.readInt();
+        byte[] content = in.readNBytes(length);
+        CRC32C crc = new CRC32C();
+        crc.update(content);
+        assertThat((int) crc.getValue()).isEqualTo(checksum);
+        return ByteBuffer.wrap(content);
+    }
+
+    @Test
+    void anUrgentRequestOvertakesALargeOneEvenAboveTheBacklog() throws Exception {
+        TcpPeerLinks a =
+                open(new LinkOptions("a", "C1", "127.0.0.1", 0, () -> "secret", NEVER_MILLIS, NEVER_MILLIS, 1 << 20));
+        TcpPeerLinks b = open("b");
+        CompletableFuture<Void> gate = new CompletableFuture<>();
+        BlockingQueue<Integer> lengths = new LinkedBlockingQueue<>();
+        CountDownLatch blocked = new CountDownLatch(1);
+        b.serve("gate", request -> {
+            blocked.countDown();
+            gate.join();
+        });
+        b.serve("length", request -> lengths.add(request.payload().length));
+        Events atA = listen(a);
+        call(a, b);
+        atA.expect("up b");
+        assertThat(a.send("b", "gate", new byte[0])).isTrue();
+        assertThat(blocked.await(60, TimeUnit.SECONDS)).isTrue();
+
+        // Far more than the buffers of two sockets hold.
+        var _ = a.request("b", "length", new byte[3], ByteBuffer.allocate(48 << 20), PATIENCE);
+        var _ = a.requestUrgent("b", "length", new byte[1], PATIENCE);
+        gate.complete(null);
+
+        assertThat(lengths.poll(60, TimeUnit.SECONDS)).isEqualTo(1);
+        assertThat(lengths.poll(60, TimeUnit.SECONDS)).isEqualTo(3 + (48 << 20));
     }
 }

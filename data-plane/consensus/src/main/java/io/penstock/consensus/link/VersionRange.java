@@ -1,0 +1,36 @@
+package io.penstock.consensus.link;
+
+import java.util.OptionalInt;
+
+/** The versions of the peer protocol that a node supports. Two nodes use the highest version that both support. */
+public record VersionRange(int lowest, int highest) {
+    /** Nodes of this version send no range in their greeting. */
+    public static final int FIRST = 1;
+
+    /** From this version on, large frames are sent in fragments. */
+    public static final int FRAGMENTS = 2;
+
+    /** What this release supports. */
+    public static final VersionRange SUPPORTED = new VersionRange(FIRST, FRAGMENTS);
+
+    public VersionRange {
+        if (lowest < FIRST || highest < lowest || highest > 255) {
+            throw new IllegalArgumentException("not a range of versions: " + lowest + " to " + highest);
+        }
+    }
+
+    public static VersionRange only(int version) {
+        return new VersionRange(version, version);
+    }
+
+    /** The highest common version; empty when the ranges do not overlap. */
+    OptionalInt agree(VersionRange other) {
+        int version = Math.min(highest, other.highest);
+        return version >= Math.max(lowest, other.lowest) ? OptionalInt.of(version) : OptionalInt.empty();
+    }
+
+    @Override
+    public String toString() {
+        return lowest == highest ? "version " + lowest : "versions " + lowest + " to " + highest;
+    }
+}
