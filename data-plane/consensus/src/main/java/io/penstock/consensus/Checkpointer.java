@@ -12,7 +12,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
@@ -35,6 +36,9 @@ public final class Checkpointer implements AutoCloseable {
 
     /** Parts frozen in one turn of the loop. */
     private static final int PARTS_AT_ONCE = 32;
+
+    /** A turn ends earlier when freezing parts has taken this long. */
+    private static final long SLICE_NANOS = 1_000_000;
 
     private record Frozen(Checkpointed part, StreamStore.Checkpoint checkpoint) {}
 
@@ -81,11 +85,14 @@ public final class Checkpointer implements AutoCloseable {
         this.stores = stores;
         this.policy = policy;
         this.lastRoundNanos = loop.steady();
-        this.writer = Executors.newSingleThreadExecutor(task -> {
-            Thread thread = new Thread(task, "checkpointer");
-            thread.setDaemon(true);
-            return thread;
-        });
+        // A node has many checkpointers, and most are idle: each has a thread only while it writes.
+        this.writer = new ThreadPoolExecutor(
+                0,
+                1,
+                5,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                Thread.ofPlatform().name("checkpointer").daemon().factory());
         loop.schedule(LOOK_SOON_NANOS, this::look);
     }
 
@@ -163,7 +170,11 @@ public final class Checkpointer implements AutoCloseable {
 
     private void visit() {
         List<Frozen> frozen = new ArrayList<>();
+        long begun = loop.steady();
         while (!toVisit.isEmpty() && frozen.size() < PARTS_AT_ONCE) {
+            if (!frozen.isEmpty() && loop.steady() - begun > SLICE_NANOS) {
+                break;
+            }
             Checkpointed part = toVisit.poll();
             if (!parts.contains(part)) {
                 continue;

@@ -23,11 +23,17 @@ import org.slf4j.LoggerFactory;
  * machine that throws, stops the log for good.
  */
 public final class SoloLog implements ReplicatedLog {
+    /** The most solo logs that one journal holds. */
+    public static final int MAX_LOGS = 64;
+
     private static final Logger LOG = LoggerFactory.getLogger(SoloLog.class);
     private static final long PROBE_MILLIS = 500;
 
     /** The longest entry the loop writes itself. */
     private static final int HERE_BYTES = 16 << 10;
+
+    /** The loop applies entries for about this long, then lets other work run. */
+    private static final long SLICE_NANOS = 1_000_000;
 
     private record Pending(long index, long timestampNanos, byte[] bytes, int length, Object attachment) {}
 
@@ -36,6 +42,7 @@ public final class SoloLog implements ReplicatedLog {
     private final String node;
     private final long floorIndex;
     private final AtomicBoolean applyScheduled = new AtomicBoolean();
+    private final Runnable applySlice = this::applySlice;
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
     /** Written by whoever writes the journal. */
@@ -68,6 +75,19 @@ public final class SoloLog implements ReplicatedLog {
         this.loop = loop;
         this.node = node;
         this.floorIndex = floorIndex;
+    }
+
+    /**
+     * The journal group of a solo log. Log 0 is the only one in stores of earlier releases. Raft groups have numbers from
+     * 1,000 on in every release.
+     *
+     * @param log 0 to {@link #MAX_LOGS} - 1
+     */
+    public static int journalGroupId(int log) {
+        if (log < 0 || log >= MAX_LOGS) {
+            throw new IllegalArgumentException("solo logs are numbered 0 to " + (MAX_LOGS - 1) + ", not " + log);
+        }
+        return log;
     }
 
     /**
@@ -152,12 +172,32 @@ public final class SoloLog implements ReplicatedLog {
         nextIndex++;
     }
 
+    private void scheduleApply() {
+        if (applyScheduled.compareAndSet(false, true)) {
+            loop.execute(applySlice);
+        }
+    }
+
+    private void applySlice() {
+        applyScheduled.set(false);
+        applyDone(SLICE_NANOS);
+    }
+
     private void applyDone() {
+        applyDone(Long.MAX_VALUE);
+    }
+
+    private void applyDone(long budgetNanos) {
+        long begun = loop.steady();
         long done = doneIndex;
         boolean any = false;
         while (role != Role.STOPPED) {
             Pending first = pending.peek();
             if (first == null || first.index > done) {
+                break;
+            }
+            if (any && loop.steady() - begun > budgetNanos) {
+                scheduleApply();
                 break;
             }
             pending.remove();
@@ -327,12 +367,7 @@ public final class SoloLog implements ReplicatedLog {
         @Override
         public void done(long index) {
             doneIndex = index;
-            if (applyScheduled.compareAndSet(false, true)) {
-                loop.execute(() -> {
-                    applyScheduled.set(false);
-                    applyDone();
-                });
-            }
+            scheduleApply();
         }
 
         @Override

@@ -3,12 +3,10 @@ package io.penstock.consensus;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayDeque;
-import java.util.PriorityQueue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,15 +22,18 @@ public final class ThreadedGroupLoop implements GroupLoop, AutoCloseable {
     /** Tasks run in a row before timers are looked at again. */
     private static final int TASKS_PER_TURN = 256;
 
+    /** Tasks and due timers take turns after this long, so that a burst of one does not delay the other. */
+    private static final long SLICE_NANOS = 1_000_000;
+
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean asleep = new AtomicBoolean();
-    private final AtomicLong timerOrder = new AtomicLong();
     private final long started = System.nanoTime();
     private final Clock clock;
+    private final LongConsumer turns;
     private final Thread thread;
 
     /** Owned by the loop thread. */
-    private final PriorityQueue<LoopTimer> timers = new PriorityQueue<>();
+    private final TimerHeap<LoopTimer> timers = new TimerHeap<>();
 
     private volatile boolean closing;
 
@@ -43,6 +44,16 @@ public final class ThreadedGroupLoop implements GroupLoop, AutoCloseable {
      * @param clock tells {@link #now()}
      */
     public ThreadedGroupLoop(String name, Clock clock) {
+        this(name, clock, nanos -> {});
+    }
+
+    /**
+     * Starts the thread.
+     *
+     * @param turns is called on the loop with the nanoseconds that each task or timer took; must be cheap and not throw
+     */
+    public ThreadedGroupLoop(String name, Clock clock, LongConsumer turns) {
+        this.turns = turns;
         this.clock = clock;
         this.thread = new Thread(this::run, name);
         thread.setDaemon(true);
@@ -67,14 +78,22 @@ public final class ThreadedGroupLoop implements GroupLoop, AutoCloseable {
 
     @Override
     public Timer schedule(long delayNanos, Runnable task) {
-        LoopTimer timer =
-                new LoopTimer(System.nanoTime() + Math.max(0, delayNanos), timerOrder.getAndIncrement(), task);
+        LoopTimer timer = new LoopTimer(System.nanoTime() + Math.clamp(delayNanos, 0, Long.MAX_VALUE / 4), task);
         if (inLoop()) {
             timers.add(timer);
         } else {
-            execute(() -> timers.add(timer));
+            execute(() -> {
+                if (timer.task != null) {
+                    timers.add(timer);
+                }
+            });
         }
         return timer;
+    }
+
+    /** The number of timers that wait; loop only. */
+    public int timerCount() {
+        return timers.size();
     }
 
     @Override
@@ -129,36 +148,43 @@ public final class ThreadedGroupLoop implements GroupLoop, AutoCloseable {
             if (closing && tasks.isEmpty()) {
                 return;
             }
-            sleep(wait);
+            if (wait > 0) {
+                sleep(wait);
+            }
         }
     }
 
     private boolean runTasks() {
+        long begun = System.nanoTime();
+        long now = begun;
         int done = 0;
-        for (Runnable task; done < TASKS_PER_TURN && (task = tasks.poll()) != null; done++) {
-            runGuarded(task);
+        for (Runnable task;
+                done < TASKS_PER_TURN && now - begun < SLICE_NANOS && (task = tasks.poll()) != null;
+                done++) {
+            now = runTurn(task, now);
         }
         return done > 0;
     }
 
-    /** Runs what is due; answers the nanoseconds to the next timer. */
+    /** Runs timers that are due, for one slice; returns the nanoseconds to the next one, 0 or less when it is due. */
     private long runTimers() {
-        if (timers.isEmpty()) {
+        if (timers.size() == 0) {
             return Long.MAX_VALUE;
         }
-        long now = System.nanoTime();
-        // Taken out first: a timer that schedules itself again with no delay must not starve the tasks.
-        ArrayDeque<LoopTimer> due = new ArrayDeque<>();
-        for (LoopTimer first; (first = timers.peek()) != null && (first.cancelled || first.deadline - now <= 0); ) {
-            due.add(timers.poll());
-        }
-        for (LoopTimer timer : due) {
-            if (!timer.cancelled) {
-                runGuarded(timer.task);
+        long begun = System.nanoTime();
+        long now = begun;
+        // A timer scheduled during the slice is due after `begun`, so it runs after the tasks that wait.
+        for (LoopTimer first;
+                now - begun < SLICE_NANOS && (first = timers.peek()) != null && first.deadline - begun < 0; ) {
+            timers.remove(first);
+            Runnable task = first.task;
+            first.task = null;
+            if (task != null) {
+                now = runTurn(task, now);
             }
         }
         LoopTimer next = timers.peek();
-        return next == null ? Long.MAX_VALUE : Math.max(1, next.deadline - System.nanoTime());
+        return next == null ? Long.MAX_VALUE : next.deadline - now;
     }
 
     private void sleep(long nanos) {
@@ -174,35 +200,38 @@ public final class ThreadedGroupLoop implements GroupLoop, AutoCloseable {
         asleep.set(false);
     }
 
-    private void runGuarded(Runnable task) {
+    /** Returns the time at which the task ended. */
+    private long runTurn(Runnable task, long begun) {
         try {
             task.run();
         } catch (RuntimeException | LinkageError | AssertionError e) {
             LOG.error("task failed on loop {}", thread.getName(), e);
         }
+        long ended = System.nanoTime();
+        turns.accept(ended - begun);
+        return ended;
     }
 
-    private static final class LoopTimer implements Timer, Comparable<LoopTimer> {
-        private final long deadline;
-        private final long order;
-        private final Runnable task;
-        private volatile boolean cancelled;
+    private final class LoopTimer extends TimerHeap.Entry implements Timer {
+        /** Null once the timer has run or was cancelled. */
+        private volatile Runnable task;
 
-        LoopTimer(long deadline, long order, Runnable task) {
-            this.deadline = deadline;
-            this.order = order;
+        LoopTimer(long deadline, Runnable task) {
+            super(deadline);
             this.task = task;
         }
 
         @Override
         public void cancel() {
-            cancelled = true;
-        }
-
-        @Override
-        public int compareTo(LoopTimer other) {
-            long difference = deadline - other.deadline;
-            return difference != 0 ? Long.signum(difference) : Long.compare(order, other.order);
+            if (task == null) {
+                return;
+            }
+            task = null;
+            if (inLoop()) {
+                timers.remove(this);
+            } else {
+                execute(() -> timers.remove(this));
+            }
         }
     }
 }

@@ -79,4 +79,49 @@ class ThreadedGroupLoopTest {
         loop.execute(done::countDown);
         await(done);
     }
+
+    @Test
+    void freesCancelledTimersAtOnceAndRunsTheRestOfAMillionOnce() throws InterruptedException {
+        int count = 1_000_000;
+        AtomicInteger left = new AtomicInteger(-1);
+        CountDownLatch ran = new CountDownLatch(count / 100);
+        loop.execute(() -> {
+            List<GroupLoop.Timer> far = new ArrayList<>();
+            for (int i = 0; i < count; i++) {
+                if (i % 100 == 0) {
+                    loop.schedule(i, ran::countDown);
+                } else {
+                    far.add(loop.schedule(TimeUnit.HOURS.toNanos(1 + i % 7), () -> left.set(-2)));
+                }
+            }
+            far.forEach(GroupLoop.Timer::cancel);
+            left.set(loop.timerCount());
+        });
+        await(ran);
+        assertThat(left).hasValue(count / 100);
+    }
+
+    @Test
+    void runsATaskInTheMiddleOfABurstOfTimersAndReportsEveryTurn() throws InterruptedException {
+        int count = 200_000;
+        AtomicInteger turns = new AtomicInteger();
+        AtomicInteger ran = new AtomicInteger();
+        AtomicInteger ranBeforeTask = new AtomicInteger();
+        CountDownLatch done = new CountDownLatch(count);
+        try (ThreadedGroupLoop measured =
+                new ThreadedGroupLoop("measured", Clock.systemUTC(), nanos -> turns.incrementAndGet())) {
+            measured.execute(() -> {
+                measured.schedule(0, () -> measured.execute(() -> ranBeforeTask.set(ran.get())));
+                for (int i = 0; i < count; i++) {
+                    measured.schedule(0, () -> {
+                        ran.incrementAndGet();
+                        done.countDown();
+                    });
+                }
+            });
+            await(done);
+        }
+        assertThat(ranBeforeTask.get()).isLessThan(count);
+        assertThat(turns.get()).isGreaterThanOrEqualTo(count + 3);
+    }
 }

@@ -1,5 +1,7 @@
 package io.penstock.storage.journal;
 
+import java.util.function.LongConsumer;
+
 /**
  * Settings of a journal.
  *
@@ -11,6 +13,7 @@ package io.penstock.storage.journal;
  * @param spareSegments freed segments kept for use again, which saves allocating their blocks; default 2
  * @param prepared whether, under ALWAYS, the next segment is written full of zeros beforehand when there is none to use
  *     again, which makes forces quicker; default no
+ * @param forceTimes is called with the nanoseconds that each force took, on the thread that writes; must not throw
  */
 public record JournalOptions(
         int segmentBytes,
@@ -18,9 +21,10 @@ public record JournalOptions(
         long syncIntervalNanos,
         long maxPendingBytes,
         int spareSegments,
-        boolean prepared) {
+        boolean prepared,
+        LongConsumer forceTimes) {
     public static final JournalOptions DEFAULT =
-            new JournalOptions(64 << 20, SyncPolicy.ALWAYS, 120_000_000_000L, 256L << 20, 2, false);
+            new JournalOptions(64 << 20, SyncPolicy.ALWAYS, 120_000_000_000L, 256L << 20, 2, false, nanos -> {});
 
     public JournalOptions {
         if (segmentBytes < 4096 || segmentBytes > 1 << 30) {
@@ -32,15 +36,32 @@ public record JournalOptions(
         }
     }
 
+    public JournalOptions(
+            int segmentBytes,
+            SyncPolicy sync,
+            long syncIntervalNanos,
+            long maxPendingBytes,
+            int spareSegments,
+            boolean prepared) {
+        this(segmentBytes, sync, syncIntervalNanos, maxPendingBytes, spareSegments, prepared, nanos -> {});
+    }
+
+    public JournalOptions withForceTimes(LongConsumer times) {
+        return new JournalOptions(
+                segmentBytes, sync, syncIntervalNanos, maxPendingBytes, spareSegments, prepared, times);
+    }
+
     public JournalOptions withSync(SyncPolicy policy, long intervalNanos) {
-        return new JournalOptions(segmentBytes, policy, intervalNanos, maxPendingBytes, spareSegments, prepared);
+        return new JournalOptions(
+                segmentBytes, policy, intervalNanos, maxPendingBytes, spareSegments, prepared, forceTimes);
     }
 
     public JournalOptions withSegmentBytes(int bytes) {
-        return new JournalOptions(bytes, sync, syncIntervalNanos, maxPendingBytes, spareSegments, prepared);
+        return new JournalOptions(bytes, sync, syncIntervalNanos, maxPendingBytes, spareSegments, prepared, forceTimes);
     }
 
     public JournalOptions withPreparedSegments() {
-        return new JournalOptions(segmentBytes, sync, syncIntervalNanos, maxPendingBytes, spareSegments, true);
+        return new JournalOptions(
+                segmentBytes, sync, syncIntervalNanos, maxPendingBytes, spareSegments, true, forceTimes);
     }
 }

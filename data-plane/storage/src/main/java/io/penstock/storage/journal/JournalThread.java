@@ -197,6 +197,7 @@ final class JournalThread implements Runnable {
         writer.force();
         forces.increment();
         lastForce = System.nanoTime();
+        options.forceTimes().accept(lastForce - begun);
         long usual = usualForceNanos;
         usualForceNanos = usual + (lastForce - begun - usual) / 4;
         markDue = true;
