@@ -76,7 +76,7 @@ final class BlockLoader {
      */
     static boolean load(FileStreamStore store, FileBlock block, byte[] embedded) throws IOException {
         boolean fromFile = embedded.length == 0;
-        byte[] bytes = fromFile ? FileStreamStore.readFile(store.context, block.indexPath) : embedded;
+        byte[] bytes = fromFile ? store.context.readFile(block.indexPath) : embedded;
         BlockIndex index = bytes == null ? null : BlockIndex.decode(bytes, store.incarnation, block.id, block.count);
         boolean rebuilt = index == null;
         if (rebuilt) {

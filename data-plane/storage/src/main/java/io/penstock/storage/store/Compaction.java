@@ -123,7 +123,7 @@ final class Compaction {
             out.write(header, header.length);
             target.length = header.length;
             for (Source source : sources) {
-                try (DiskFile in = SegmentFiles.openRead(store.context, source.block.path)) {
+                try (DiskFile in = store.context.openSegment(source.block.path)) {
                     copy(source, in, out);
                 }
             }

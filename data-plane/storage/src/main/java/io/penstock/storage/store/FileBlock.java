@@ -83,24 +83,8 @@ final class FileBlock extends Block {
         this.id = id;
         this.packed = packed;
         this.path = directory.resolve(SegmentFiles.name(id, packed));
-        this.indexPath = directory.resolve(indexName(id));
+        this.indexPath = directory.resolve(SegmentFiles.indexName(id));
         this.positions = new int[subjects.length];
-    }
-
-    static String indexName(long id) {
-        return String.format("%012x", id) + SegmentFiles.INDEX;
-    }
-
-    /** The number in a name made by the above, -1 when it is another's. */
-    static long idOf(String name, String suffix) {
-        if (name.length() != 16 || !name.endsWith(suffix)) {
-            return -1;
-        }
-        try {
-            return Long.parseLong(name, 0, 12, 16);
-        } catch (NumberFormatException e) {
-            return -1;
-        }
     }
 
     void begin(long incarnation) {

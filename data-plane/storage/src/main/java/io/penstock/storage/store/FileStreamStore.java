@@ -4,7 +4,6 @@ import io.penstock.storage.CorruptRecordException;
 import io.penstock.storage.FrozenMessages;
 import io.penstock.storage.StorageException;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -423,18 +422,6 @@ final class FileStreamStore extends BlockStore {
     void requireDirectory() {
         if (!context.disk.isDirectory(directory)) {
             throw new StorageException(directory + " is gone, renamed or unmounted: put it back");
-        }
-    }
-
-    /** Reads a whole file; null when it is missing. */
-    static byte[] readFile(StoreContext context, Path path) throws IOException {
-        if (!context.disk.exists(path)) {
-            return null;
-        }
-        try (var file = context.disk.openRead(path)) {
-            byte[] bytes = new byte[Math.toIntExact(file.size())];
-            file.readFully(ByteBuffer.wrap(bytes), 0);
-            return bytes;
         }
     }
 

@@ -84,7 +84,7 @@ final class FrozenFiles implements FrozenMessages {
 
     private void open(Part next) throws IOException {
         part = next;
-        file = SegmentFiles.openRead(store.context, next.path());
+        file = store.context.openSegment(next.path());
         ordinal = 0;
         position = RecordFormat.FILE_HEADER;
         windowLength = 0;

@@ -18,11 +18,11 @@ public final class MemoryStreamStore extends BlockStore {
     private byte[] attachment = {};
 
     public MemoryStreamStore() {
-        this(StoreOptions.DEFAULT);
+        this(StoreOptions.DEFAULT.listedMessages());
     }
 
-    MemoryStreamStore(StoreOptions options) {
-        super(options.listedMessages());
+    MemoryStreamStore(int listedMessages) {
+        super(listedMessages);
     }
 
     @Override

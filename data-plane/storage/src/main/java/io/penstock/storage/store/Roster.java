@@ -35,7 +35,7 @@ final class Roster {
 
     /** Reads what an earlier life of the node wrote; a file that cannot be read says nothing. */
     synchronized void read() throws IOException {
-        byte[] bytes = FileStreamStore.readFile(context, file);
+        byte[] bytes = context.readFile(file);
         if (bytes == null) {
             return;
         }

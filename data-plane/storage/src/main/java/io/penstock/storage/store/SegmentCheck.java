@@ -75,7 +75,7 @@ final class SegmentCheck {
         try {
             byte[] encoded = block.index().length > 0
                     ? block.index()
-                    : FileStreamStore.readFile(context, directory.resolve(FileBlock.indexName(block.id())));
+                    : context.readFile(directory.resolve(SegmentFiles.indexName(block.id())));
             return encoded == null ? null : BlockIndex.decode(encoded, incarnation, block.id(), block.count());
         } catch (NoSuchFileException | EOFException e) {
             return null;

@@ -19,9 +19,25 @@ final class SegmentFiles {
         return String.format("%012x", id) + (packed ? PACKED : PLAIN);
     }
 
+    static String indexName(long id) {
+        return String.format("%012x", id) + INDEX;
+    }
+
+    /** The number in a name made by the above, -1 when it is another's. */
+    private static long idOf(String name, String suffix) {
+        if (name.length() != 16 || !name.endsWith(suffix)) {
+            return -1;
+        }
+        try {
+            return Long.parseLong(name, 0, 12, 16);
+        } catch (NumberFormatException e) {
+            return -1;
+        }
+    }
+
     /** Whether a name is one of a segment or of an index. */
     static boolean isOne(String name) {
-        return FileBlock.idOf(name, PLAIN) > 0 || FileBlock.idOf(name, PACKED) > 0 || FileBlock.idOf(name, INDEX) > 0;
+        return idOf(name, PLAIN) > 0 || idOf(name, PACKED) > 0 || idOf(name, INDEX) > 0;
     }
 
     private static boolean packed(Path path) {
@@ -29,11 +45,6 @@ final class SegmentFiles {
     }
 
     /** Opens a segment for reading; the answer is for one thread. */
-    static DiskFile openRead(StoreContext context, Path path) throws IOException {
-        return openRead(context.disk, path, context.events);
-    }
-
-    /** The same, with another listener. */
     static DiskFile openRead(Disk disk, Path path, StorageListener events) throws IOException {
         DiskFile file = disk.openRead(path);
         return packed(path) ? PackedFile.open(file, path, events, new UnpackedBlocks(1)) : file;

@@ -2,13 +2,17 @@ package io.penstock.storage.store;
 
 import io.penstock.storage.StorageListener;
 import io.penstock.storage.disk.Disk;
+import io.penstock.storage.disk.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /** What the file stores of one loop share. */
 final class StoreContext {
     final Disk disk;
-    final StoreOptions options;
+    final FileOptions options;
     final StorageListener events;
     final FileHandles handles;
     final ReadWindows windows;
@@ -18,12 +22,29 @@ final class StoreContext {
     /** Bytes of segments chosen to be compressed since the last round of checkpoints ended. Any thread. */
     final AtomicLong packedInRound = new AtomicLong();
 
-    StoreContext(Disk disk, StoreOptions options, StorageListener events) {
+    StoreContext(Disk disk, FileOptions options, long indexBytes, StorageListener events) {
         this.disk = disk;
         this.options = options;
         this.events = events;
         this.handles = new FileHandles(disk, events, options.openFiles());
         this.windows = new ReadWindows(handles);
-        this.indexes = new IndexCache(options.indexBytes());
+        this.indexes = new IndexCache(indexBytes);
+    }
+
+    /** Opens a segment for one thread to read. */
+    DiskFile openSegment(Path path) throws IOException {
+        return SegmentFiles.openRead(disk, path, events);
+    }
+
+    /** Reads a whole file; null when it is missing. */
+    byte[] readFile(Path path) throws IOException {
+        if (!disk.exists(path)) {
+            return null;
+        }
+        try (var file = disk.openRead(path)) {
+            byte[] bytes = new byte[Math.toIntExact(file.size())];
+            file.readFully(ByteBuffer.wrap(bytes), 0);
+            return bytes;
+        }
     }
 }

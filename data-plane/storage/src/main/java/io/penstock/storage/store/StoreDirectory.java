@@ -55,7 +55,7 @@ public final class StoreDirectory implements StoreFactory {
         this.disk = disk;
         this.root = root;
         this.events = events;
-        this.context = new StoreContext(disk, options, events);
+        this.context = new StoreContext(disk, options.files(), options.indexBytes(), events);
         this.transfer = new StoreTransfer(context, this, root);
         this.roster = new Roster(context, root);
     }
@@ -279,7 +279,7 @@ public final class StoreDirectory implements StoreFactory {
 
     @Override
     public StreamStore createInMemory() {
-        return new MemoryStreamStore(context.options);
+        return new MemoryStreamStore(context.options.listedMessages());
     }
 
     @Override

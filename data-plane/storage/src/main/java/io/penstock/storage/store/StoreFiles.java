@@ -22,7 +22,7 @@ final class StoreFiles {
         known.add(Manifest.COPY);
         for (Manifest.BlockEntry block : manifest.blocks()) {
             known.add(block.segmentName());
-            known.add(FileBlock.indexName(block.id()));
+            known.add(SegmentFiles.indexName(block.id()));
         }
         for (String name : context.disk.list(directory)) {
             if (!known.contains(name)) {

@@ -27,9 +27,8 @@ public record StoreOptions(
         }
     }
 
-    /** Plain bytes of a block of a compressed segment: a message read at random costs a block unpacked. */
-    int blockBytes() {
-        return Math.min(PackedFormat.MOST_BLOCK / 2, segmentBytes / 4);
+    FileOptions files() {
+        return new FileOptions(segmentBytes, flushBytes, tailBytes, openFiles, listedMessages);
     }
 
     /** Options with this much memory for indexes. Make them once a node and give them to every directory. */

@@ -386,7 +386,7 @@ public final class StoreTransfer {
     }
 
     private List<String> readyNames(Path incoming) throws IOException {
-        byte[] bytes = FileStreamStore.readFile(context, incoming.resolve(READY));
+        byte[] bytes = context.readFile(incoming.resolve(READY));
         if (bytes == null || !Decoder.sound(bytes)) {
             return null;
         }

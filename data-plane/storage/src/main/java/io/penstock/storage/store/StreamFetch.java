@@ -98,7 +98,7 @@ final class StreamFetch {
             unread = e;
         }
         if (block.sealed()) {
-            fetchIndex(FileBlock.indexName(block.id()), reuse);
+            fetchIndex(SegmentFiles.indexName(block.id()), reuse);
         }
         SegmentCheck check = SegmentCheck.of(context, target, manifest.incarnation(), block);
         if (check.flaw() == null && unread == null) {

@@ -52,7 +52,7 @@ class StreamStoreModelTest {
             described(seed, () -> {
                 Random random = new Random(at);
                 StoreModel model = new StoreModel(false);
-                try (StreamStore store = new MemoryStreamStore(SMALL)) {
+                try (StreamStore store = new MemoryStreamStore(SMALL.listedMessages())) {
                     for (int i = 0; i < 400; i++) {
                         StoreOperation.random(random).apply(model, store);
                         if (i % 50 == 49) {
