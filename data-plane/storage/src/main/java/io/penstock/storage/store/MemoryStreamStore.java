@@ -3,6 +3,9 @@ package io.penstock.storage.store;
 import io.penstock.storage.FrozenMessages;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamState;
+import io.penstock.storage.block.Block;
+import io.penstock.storage.block.BlockStore;
+import io.penstock.storage.subject.Subject;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -21,7 +24,7 @@ public final class MemoryStreamStore extends BlockStore {
         this(StoreOptions.DEFAULT.listedMessages());
     }
 
-    MemoryStreamStore(int listedMessages) {
+    public MemoryStreamStore(int listedMessages) {
         super(listedMessages);
     }
 
@@ -36,7 +39,7 @@ public final class MemoryStreamStore extends BlockStore {
     }
 
     @Override
-    Block blockFor(long sequence, int subjectLength, int bodyLength) {
+    protected Block blockFor(long sequence, int subjectLength, int bodyLength) {
         Block newest = blocks.isEmpty() ? null : blocks.getLast();
         if (newest == null || !takesMore(newest) || sequence - newest.base >= Block.MAX_SPAN) {
             newest = new MemoryBlock(sequence, lastTimestamp);
@@ -46,12 +49,12 @@ public final class MemoryStreamStore extends BlockStore {
     }
 
     @Override
-    boolean takesMore(Block block) {
+    protected boolean takesMore(Block block) {
         return block.count < MESSAGES_PER_BLOCK && block == blocks.getLast();
     }
 
     @Override
-    void keep(
+    protected void keep(
             Block block,
             long sequence,
             long timestampNanos,
@@ -67,7 +70,7 @@ public final class MemoryStreamStore extends BlockStore {
     }
 
     @Override
-    void dropped(Block block) {}
+    protected void dropped(Block block) {}
 
     @Override
     public long checkpointIndex() {
@@ -137,7 +140,7 @@ public final class MemoryStreamStore extends BlockStore {
         }
 
         @Override
-        long sizeAt(int ordinal) {
+        public long sizeAt(int ordinal) {
             StoredMessage message = messages[ordinal];
             return (long) MESSAGE_OVERHEAD
                     + message.subject().length()
@@ -147,7 +150,7 @@ public final class MemoryStreamStore extends BlockStore {
 
         /** Deleted messages are gone with their times; any time between their neighbours' will do. */
         @Override
-        long timestampAt(int ordinal) {
+        public long timestampAt(int ordinal) {
             for (int i = ordinal; i < count; i++) {
                 if (messages[i] != null) {
                     return messages[i].timestampNanos();
@@ -157,17 +160,17 @@ public final class MemoryStreamStore extends BlockStore {
         }
 
         @Override
-        StoredMessage messageAt(int ordinal) {
+        public StoredMessage messageAt(int ordinal) {
             return messages[ordinal];
         }
 
         @Override
-        void erase(int ordinal) {
+        public void erase(int ordinal) {
             Arrays.fill(messages[ordinal].payload(), (byte) 0);
         }
 
         @Override
-        void onDeleted(int ordinal) {
+        public void onDeleted(int ordinal) {
             messages[ordinal] = null;
         }
     }

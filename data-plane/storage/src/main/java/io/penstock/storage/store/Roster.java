@@ -1,6 +1,10 @@
 package io.penstock.storage.store;
 
+import io.penstock.storage.codec.Decoder;
+import io.penstock.storage.codec.Encoder;
 import io.penstock.storage.disk.DiskFile;
+import io.penstock.storage.file.StoreContext;
+import io.penstock.storage.segment.Manifest;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -2,6 +2,11 @@ package io.penstock.storage.store;
 
 import io.penstock.storage.StorageListener;
 import io.penstock.storage.disk.DiskFile;
+import io.penstock.storage.file.StoreContext;
+import io.penstock.storage.segment.BlockIndex;
+import io.penstock.storage.segment.Manifest;
+import io.penstock.storage.segment.RecordFormat;
+import io.penstock.storage.segment.SegmentFiles;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,9 @@
 package io.penstock.storage.store;
 
 import io.penstock.storage.disk.DiskFile;
+import io.penstock.storage.file.StoreContext;
+import io.penstock.storage.segment.Manifest;
+import io.penstock.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;

@@ -1,5 +1,7 @@
 package io.penstock.storage.store;
 
+import io.penstock.storage.file.FileOptions;
+
 /**
  * Settings of the file stores of a node.
  *

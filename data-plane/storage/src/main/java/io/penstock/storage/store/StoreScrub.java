@@ -1,6 +1,8 @@
 package io.penstock.storage.store;
 
 import io.penstock.storage.CorruptRecordException;
+import io.penstock.storage.file.StoreContext;
+import io.penstock.storage.segment.Manifest;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;

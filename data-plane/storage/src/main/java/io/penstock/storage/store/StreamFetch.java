@@ -2,8 +2,12 @@ package io.penstock.storage.store;
 
 import io.penstock.storage.CorruptRecordException;
 import io.penstock.storage.DamagedCopyException;
+import io.penstock.storage.codec.Bytes;
 import io.penstock.storage.disk.DiskFile;
 import io.penstock.storage.disk.DiskStreams;
+import io.penstock.storage.file.StoreContext;
+import io.penstock.storage.segment.Manifest;
+import io.penstock.storage.segment.SegmentFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;

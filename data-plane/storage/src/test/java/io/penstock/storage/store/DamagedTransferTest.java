@@ -8,6 +8,7 @@ import io.penstock.storage.DamagedCopyException;
 import io.penstock.storage.StorageMetrics;
 import io.penstock.storage.StreamStore;
 import io.penstock.storage.disk.TestingDisk;
+import io.penstock.storage.segment.RecordFormat;
 import io.penstock.storage.store.StoreTransfer.Purpose;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -11,6 +11,8 @@ import io.penstock.storage.StoreFactory.StoredStream;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamStore;
 import io.penstock.storage.disk.TestingDisk;
+import io.penstock.storage.file.FileStreamStore;
+import io.penstock.storage.segment.RecordFormat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;

@@ -1,0 +1,63 @@
+package io.penstock.storage.segment;
+
+import io.penstock.storage.StorageListener;
+import io.penstock.storage.disk.Disk;
+import io.penstock.storage.disk.DiskFile;
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+
+/** Names and kinds of segment files. Whoever reads one meets the same bytes at the same positions in either kind. */
+public final class SegmentFiles {
+    public static final String PLAIN = ".seg";
+    public static final String PACKED = ".sg2";
+    static final String INDEX = ".idx";
+
+    private SegmentFiles() {}
+
+    public static String name(long id, boolean packed) {
+        return String.format("%012x", id) + (packed ? PACKED : PLAIN);
+    }
+
+    public static String indexName(long id) {
+        return String.format("%012x", id) + INDEX;
+    }
+
+    /** The number in a name made by the above, -1 when it is another's. */
+    private static long idOf(String name, String suffix) {
+        if (name.length() != 16 || !name.endsWith(suffix)) {
+            return -1;
+        }
+        try {
+            return Long.parseLong(name, 0, 12, 16);
+        } catch (NumberFormatException e) {
+            return -1;
+        }
+    }
+
+    /** Whether a name is one of a segment or of an index. */
+    public static boolean isOne(String name) {
+        return idOf(name, PLAIN) > 0 || idOf(name, PACKED) > 0 || idOf(name, INDEX) > 0;
+    }
+
+    private static boolean packed(Path path) {
+        return path.toString().endsWith(PACKED);
+    }
+
+    /** Opens a segment for reading; the answer is for one thread. */
+    public static DiskFile openRead(Disk disk, Path path, StorageListener events) throws IOException {
+        DiskFile file = disk.openRead(path);
+        return packed(path) ? PackedFile.open(file, path, events, new UnpackedBlocks(1)) : file;
+    }
+
+    /** Opens a segment for reading and writing; a compressed one for reading. */
+    static DiskFile open(Disk disk, Path path, StorageListener events, UnpackedBlocks unpacked) throws IOException {
+        if (!packed(path)) {
+            return disk.open(path);
+        }
+        if (!disk.exists(path)) {
+            throw new NoSuchFileException(path.toString());
+        }
+        return PackedFile.open(disk.openRead(path), path, events, unpacked);
+    }
+}
