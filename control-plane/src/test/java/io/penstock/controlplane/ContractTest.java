@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.testing.Contract;
 import io.penstock.controlplane.testing.QuickProfile;
-import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.Public;
 import io.penstock.controlplane.web.Requires;
 import io.penstock.controlplane.web.Self;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.controlplane.accountservice.AccountService;
 import io.penstock.controlplane.broker.MetadataFlag;
-import io.penstock.controlplane.operation.DueTasks;
+import io.penstock.controlplane.task.DueTasks;
 import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.Await;

@@ -1,13 +1,13 @@
 package io.penstock.controlplane.access;
 
 import io.penstock.controlplane.audit.Audit;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.project.ProjectRepository;
 import io.penstock.controlplane.tenancy.Locator;
 import io.penstock.controlplane.tenancy.Rights;
 import io.penstock.controlplane.tenancy.Scope;
-import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.Ids;
-import io.penstock.controlplane.web.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.security.SecureRandom;

@@ -3,6 +3,7 @@ package io.penstock.controlplane.access;
 import io.penstock.controlplane.access.PrincipalNames.PrincipalRef;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.tenancy.Tenancy;
+import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Bodies;
 import io.penstock.controlplane.web.Etags;
 import io.penstock.controlplane.web.Idempotency;
@@ -114,7 +115,7 @@ public class InvitationResource {
     @Requires(Permission.MEMBERS_READ)
     @Path("/orgs/{org}/invitations")
     public Paging.Page<Invitation> list(@PathParam("org") String org, @Context UriInfo uri) {
-        Paging.Window window = paging.window(uri);
+        Window window = paging.window(uri);
         return tenancy.onOrganization(
                 request.principal(),
                 org,

@@ -4,6 +4,7 @@ import io.penstock.controlplane.audit.Audit;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.tenancy.Role;
 import io.penstock.controlplane.tenancy.Tenancy;
+import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Bodies;
 import io.penstock.controlplane.web.Etags;
 import io.penstock.controlplane.web.Paging;
@@ -58,7 +59,7 @@ public class MemberResource {
     @GET
     @Requires(Permission.MEMBERS_READ)
     public Paging.Page<Members.Member> list(@PathParam("org") String org, @Context UriInfo uri) {
-        Paging.Window window = paging.window(uri);
+        Window window = paging.window(uri);
         return paging.slice(window, tenancy.onOrganization(request.principal(), org, members::all), Members.Member::id);
     }
 

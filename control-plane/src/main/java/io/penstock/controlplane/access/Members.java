@@ -1,10 +1,10 @@
 package io.penstock.controlplane.access;
 
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Principal;
 import io.penstock.controlplane.tenancy.Role;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.web.Etags;
-import io.penstock.controlplane.web.ProblemException;
 import io.penstock.controlplane.web.Shown;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;

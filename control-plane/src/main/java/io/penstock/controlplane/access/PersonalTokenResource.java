@@ -1,13 +1,14 @@
 package io.penstock.controlplane.access;
 
 import io.penstock.controlplane.org.Organizations;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.Tenancy;
+import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Bodies;
 import io.penstock.controlplane.web.Etags;
 import io.penstock.controlplane.web.Idempotency;
 import io.penstock.controlplane.web.Paging;
-import io.penstock.controlplane.web.ProblemException;
 import io.penstock.controlplane.web.RequestInfo;
 import io.penstock.controlplane.web.Self;
 import io.smallrye.common.annotation.RunOnVirtualThread;
@@ -63,7 +64,7 @@ public class PersonalTokenResource {
     @GET
     @Self
     public Paging.Page<TokenViews.ApiToken> list(@Context UriInfo uri) {
-        Paging.Window window = paging.window(uri);
+        Window window = paging.window(uri);
         var who = request.principal();
         List<ApiTokenEntity> own = tenancy.asUser(who, () -> rows.list("ownerId = ?1 order by id", who.userId()));
         Set<String> joined = organizations.memberships(who).stream()

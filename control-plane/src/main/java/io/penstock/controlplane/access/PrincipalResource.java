@@ -2,6 +2,7 @@ package io.penstock.controlplane.access;
 
 import io.penstock.controlplane.access.PrincipalNames.PrincipalRef;
 import io.penstock.controlplane.org.Organizations;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.tenancy.Principal;
 import io.penstock.controlplane.tenancy.Rights;
@@ -9,7 +10,6 @@ import io.penstock.controlplane.tenancy.Role;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.tenancy.TokenGrant;
-import io.penstock.controlplane.web.ProblemException;
 import io.penstock.controlplane.web.RequestInfo;
 import io.penstock.controlplane.web.Requires;
 import io.penstock.controlplane.web.Self;

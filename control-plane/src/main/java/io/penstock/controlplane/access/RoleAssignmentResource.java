@@ -1,18 +1,19 @@
 package io.penstock.controlplane.access;
 
 import io.penstock.controlplane.access.PrincipalNames.PrincipalRef;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.project.ProjectRepository;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.tenancy.Principal;
 import io.penstock.controlplane.tenancy.Role;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.Tenancy;
+import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Bodies;
-import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.Etags;
 import io.penstock.controlplane.web.Idempotency;
 import io.penstock.controlplane.web.Paging;
-import io.penstock.controlplane.web.ProblemException;
 import io.penstock.controlplane.web.RequestInfo;
 import io.penstock.controlplane.web.Requires;
 import io.penstock.controlplane.web.Shown;
@@ -106,7 +107,7 @@ public class RoleAssignmentResource {
             @QueryParam("filter[principal]") String principal,
             @QueryParam("filter[project]") String project,
             @Context UriInfo uri) {
-        Paging.Window window = paging.window(uri);
+        Window window = paging.window(uri);
         return tenancy.onOrganization(request.principal(), org, scope -> {
             Optional<Set<String>> visible = scope.rights().projectsFor(Permission.MEMBERS_READ);
             List<RoleAssignmentEntity> all = rows.list("orgId = ?1 order by id", scope.orgId()).stream()

@@ -1,19 +1,20 @@
 package io.penstock.controlplane.access;
 
 import io.penstock.controlplane.audit.Audit;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.project.ProjectRepository;
 import io.penstock.controlplane.tenancy.Locator;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.Tenancy;
+import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Bodies;
-import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.Etags;
 import io.penstock.controlplane.web.Idempotency;
 import io.penstock.controlplane.web.Ids;
 import io.penstock.controlplane.web.Names;
 import io.penstock.controlplane.web.Paging;
-import io.penstock.controlplane.web.ProblemException;
 import io.penstock.controlplane.web.RequestInfo;
 import io.penstock.controlplane.web.Requires;
 import io.penstock.controlplane.web.Shown;
@@ -128,7 +129,7 @@ public class ServiceAccountResource {
     @Requires(value = Permission.SERVICE_ACCOUNTS_READ, somewhere = true)
     @Path("/orgs/{org}/service-accounts")
     public Paging.Page<ServiceAccount> list(@PathParam("org") String org, @Context UriInfo uri) {
-        Paging.Window window = paging.window(uri);
+        Window window = paging.window(uri);
         return tenancy.onOrganization(request.principal(), org, scope -> {
             Optional<Set<String>> visible = scope.rights().projectsFor(Permission.SERVICE_ACCOUNTS_READ);
             List<ServiceAccountEntity> found = visible.isEmpty()

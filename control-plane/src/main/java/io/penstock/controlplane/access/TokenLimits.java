@@ -1,9 +1,9 @@
 package io.penstock.controlplane.access;
 
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.TokenGrant;
 import io.penstock.controlplane.web.Durations;
-import io.penstock.controlplane.web.ErrorCode;
-import io.penstock.controlplane.web.ProblemException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

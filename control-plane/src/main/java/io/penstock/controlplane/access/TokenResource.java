@@ -1,15 +1,16 @@
 package io.penstock.controlplane.access;
 
 import io.penstock.controlplane.audit.Audit;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.Tenancy;
+import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Bodies;
-import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.Etags;
 import io.penstock.controlplane.web.Idempotency;
 import io.penstock.controlplane.web.Paging;
-import io.penstock.controlplane.web.ProblemException;
 import io.penstock.controlplane.web.RequestInfo;
 import io.penstock.controlplane.web.Requires;
 import io.smallrye.common.annotation.RunOnVirtualThread;
@@ -72,7 +73,7 @@ public class TokenResource {
     @Requires(Permission.SERVICE_ACCOUNTS_READ)
     @Path("/orgs/{org}/tokens")
     public Paging.Page<TokenViews.ApiToken> all(@PathParam("org") String org, @Context UriInfo uri) {
-        Paging.Window window = paging.window(uri);
+        Window window = paging.window(uri);
         return tenancy.onOrganization(
                 request.principal(),
                 org,
@@ -84,14 +85,14 @@ public class TokenResource {
     @Path("/service-accounts/{service_account}/tokens")
     public Paging.Page<TokenViews.ApiToken> ofServiceAccount(
             @PathParam("service_account") String id, @Context UriInfo uri) {
-        Paging.Window window = paging.window(uri);
+        Window window = paging.window(uri);
         return tenancy.onResource(request.principal(), id, scope -> {
             serviceAccounts.get(scope, id);
             return page(scope, window, rows.window(scope, "ownerId", id, window));
         });
     }
 
-    private Paging.Page<TokenViews.ApiToken> page(Scope scope, Paging.Window window, List<ApiTokenEntity> found) {
+    private Paging.Page<TokenViews.ApiToken> page(Scope scope, Window window, List<ApiTokenEntity> found) {
         Paging.Page<ApiTokenEntity> page = paging.page(window, found, row -> row.id, row -> row);
         return new Paging.Page<>(views.views(scope, page.data()), page.page());
     }

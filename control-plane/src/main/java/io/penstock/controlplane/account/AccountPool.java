@@ -2,13 +2,13 @@ package io.penstock.controlplane.account;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.penstock.controlplane.operation.DueTasks;
 import io.penstock.controlplane.plan.Amounts;
 import io.penstock.controlplane.plan.Entitlement;
 import io.penstock.controlplane.plan.Limit;
 import io.penstock.controlplane.plan.Pool;
 import io.penstock.controlplane.plan.PooledAccounts;
 import io.penstock.controlplane.plan.Room;
+import io.penstock.controlplane.task.DueTasks;
 import io.penstock.controlplane.tenancy.Scope;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
@@ -17,7 +17,7 @@ import java.util.Objects;
 
 /** Keeps accounts within their organisation's pool and standing. Every method runs in its caller's transaction. */
 @ApplicationScoped
-class AccountPool implements PooledAccounts {
+public class AccountPool implements PooledAccounts {
     private final Pool pool;
     private final AccountRepository accounts;
     private final AccountViews views;
@@ -52,8 +52,8 @@ class AccountPool implements PooledAccounts {
         row.pooled = room.entitlement().boundsJetStream();
     }
 
-    /** Checks new limits. What they give up stays held until {@link Holds} has seen that the broker has them. */
-    void change(Scope scope, Room room, AccountEntity row, AccountLimits next) {
+    /** Checks new limits. What they give up stays held until the broker has them. */
+    public void change(Scope scope, Room room, AccountEntity row, AccountLimits next) {
         AccountLimits old = views.limits(row);
         Amounts before = share(row);
         Amounts wanted = AccountShare.of(next);
@@ -73,14 +73,14 @@ class AccountPool implements PooledAccounts {
     }
 
     /** Call before the row is marked as deleted. Imports could still fill the streams of a deleted account. */
-    void delete(Scope scope, AccountEntity row) {
+    public void delete(Scope scope, AccountEntity row) {
         if (pool.exists()) {
             putOnHold(scope, row, share(row), true);
         }
     }
 
     /** Call while the row is still marked as deleted. */
-    void restore(Scope scope, Room room, AccountEntity row) {
+    public void restore(Scope scope, Room room, AccountEntity row) {
         AccountLimits limits = views.limits(row);
         Amounts held = share(row);
         room.requireShare(row.id, held, AccountShare.of(limits).max(held));
@@ -91,17 +91,17 @@ class AccountPool implements PooledAccounts {
 
     private void putOnHold(Scope scope, AccountEntity row, Amounts amounts, boolean blocking) {
         row.held = write(amounts, false, blocking);
-        due.add(scope, Holds.KIND, row.id, row.id, clock.instant());
+        due.add(scope, Hold.TASK, row.id, row.id, clock.instant());
     }
 
     /** A hold has no account slot and no ceilings: a deleted account gives those up at once. */
-    String write(Amounts amounts, boolean measured, boolean blocking) {
+    public String write(Amounts amounts, boolean measured, boolean blocking) {
         Amounts held = Amounts.of(limit -> limit.pooled() && limit != Limit.ACCOUNTS ? amounts.get(limit) : 0);
         return json.valueToTree(new Hold(held.toWire(), measured, blocking)).toString();
     }
 
     /** The account's hold, or null. */
-    Hold hold(AccountEntity row) {
+    public Hold hold(AccountEntity row) {
         try {
             return row.held == null ? null : json.readValue(row.held, Hold.class);
         } catch (JsonProcessingException damaged) {
@@ -117,7 +117,7 @@ class AccountPool implements PooledAccounts {
     }
 
     /** What the account's limits give it. */
-    Amounts own(AccountEntity row) {
+    public Amounts own(AccountEntity row) {
         return row.deletedAt == null ? AccountShare.of(views.limits(row)) : Amounts.NONE;
     }
 

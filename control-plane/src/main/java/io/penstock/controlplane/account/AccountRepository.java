@@ -1,10 +1,10 @@
 package io.penstock.controlplane.account;
 
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.TenantRepository;
-import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.JsonSettings;
-import io.penstock.controlplane.web.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Objects;
 
 /** What an account takes of its organisation's pool. Pure. */
-final class AccountShare {
+public final class AccountShare {
     /** The key of flat limits, under which the broker counts every replica itself. */
     private static final String FLAT = "";
 
@@ -27,20 +27,20 @@ final class AccountShare {
     }
 
     /** Without memory and storage the broker turns JetStream off. */
-    static boolean hasJetStream(AccountLimits limits) {
+    public static boolean hasJetStream(AccountLimits limits) {
         Amounts share = of(limits);
         return share.get(Limit.STORAGE_BYTES) > 0 || share.get(Limit.MEMORY_BYTES) > 0;
     }
 
     /** What the streams store or reserve, and their number and that of their consumers. */
-    static Amounts inUse(AccountUse.Use use) {
+    public static Amounts inUse(AccountUse.Use use) {
         return use.tiers().entrySet().stream()
                 .map(tier -> inUse(tier.getKey(), tier.getValue()))
                 .reduce(Amounts.NONE, Amounts::plus);
     }
 
     /** What the streams take beyond the limits. One tier's room does not make up for another's excess. */
-    static Amounts excess(AccountLimits limits, AccountUse.Use use) {
+    public static Amounts excess(AccountLimits limits, AccountUse.Use use) {
         Map<String, Amounts> allowed = byTier(limits);
         if (allowed.containsKey(FLAT)) {
             return inUse(use).above(allowed.get(FLAT));

@@ -6,8 +6,8 @@ import io.penstock.controlplane.broker.JetStream;
 import io.penstock.controlplane.plan.Amounts;
 import io.penstock.controlplane.plan.Limit;
 import io.penstock.controlplane.plan.Room;
-import io.penstock.controlplane.web.ErrorCode;
-import io.penstock.controlplane.web.ProblemException;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.util.LinkedHashMap;
@@ -48,7 +48,7 @@ public class AccountUse {
         }
 
         /** For a dry run. */
-        Map<String, Object> affected() {
+        public Map<String, Object> affected() {
             Map<String, Object> out = new LinkedHashMap<>();
             Part all = all();
             out.put("streams", all.streams());
@@ -65,12 +65,12 @@ public class AccountUse {
         return of(streams(accountId), broker.connections(accountId));
     }
 
-    Use ofStreams(String accountId) {
+    public Use ofStreams(String accountId) {
         return of(streams(accountId), Optional.empty());
     }
 
     /** Asks the broker only for what a lower limit is compared with, so that raising limits works without it. */
-    Use forChange(String accountId, AccountLimits old, AccountLimits next) {
+    public Use forChange(String accountId, AccountLimits old, AccountLimits next) {
         return of(
                 lowersJetStream(old, next) ? streams(accountId) : List.of(),
                 isLower(old.connections(), next.connections()) ? broker.connections(accountId) : Optional.empty());
@@ -127,7 +127,7 @@ public class AccountUse {
     }
 
     /** Refuses limits that are lower than before and than what is in use. */
-    static void requireRoom(AccountLimits old, AccountLimits next, Use use, long exports, long imports) {
+    public static void requireRoom(AccountLimits old, AccountLimits next, Use use, long exports, long imports) {
         use.connections().ifPresent(open -> check("connections", old.connections(), next.connections(), open));
         check("exports", old.exports(), next.exports(), exports);
         check("imports", old.imports(), next.imports(), imports);
@@ -152,7 +152,7 @@ public class AccountUse {
      * Where the plan limits bytes, a lower limit must also cover every replica and what streams reserve. Other organisations may
      * go below that, as they always could.
      */
-    static void requireReserved(AccountLimits old, AccountLimits next, Use use, Room room) {
+    public static void requireReserved(AccountLimits old, AccountLimits next, Use use, Room room) {
         Amounts all = AccountShare.inUse(use);
         for (Limit limit : List.of(Limit.MEMORY_BYTES, Limit.STORAGE_BYTES)) {
             if (!room.limits(limit)) {

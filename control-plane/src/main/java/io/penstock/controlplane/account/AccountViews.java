@@ -3,12 +3,12 @@ package io.penstock.controlplane.account;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.penstock.controlplane.web.Etags;
+import io.penstock.controlplane.group.PermissionSet;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.List;
 
-/** Accounts as they are shown, and what their columns hold as JSON. */
+/** Reads the JSON columns and the sync state of an account's row. */
 @Singleton
 public class AccountViews {
     private static final TypeReference<List<SubjectMapping>> MAPPINGS = new TypeReference<>() {};
@@ -16,28 +16,7 @@ public class AccountViews {
     @Inject
     ObjectMapper json;
 
-    AccountResource.Account account(AccountEntity row) {
-        return new AccountResource.Account(
-                row.id,
-                row.orgId,
-                row.projectId,
-                row.name,
-                row.publicKey,
-                row.state,
-                limits(row),
-                row.deletionProtection,
-                defaultPermissions(row),
-                mappings(row),
-                row.deletedAt,
-                row.purgeAt,
-                null,
-                sync(row),
-                row.createdAt,
-                row.updatedAt,
-                Etags.ofVersion(row.version));
-    }
-
-    static SyncView sync(AccountEntity row) {
+    public static SyncView sync(AccountEntity row) {
         return new SyncView(row.desiredGeneration, row.observedGeneration, row.syncState, row.syncError, row.syncSince);
     }
 
@@ -60,7 +39,7 @@ public class AccountViews {
         }
     }
 
-    PermissionSet defaultPermissions(AccountEntity row) {
+    public PermissionSet defaultPermissions(AccountEntity row) {
         try {
             return row.defaultPermissions == null ? null : json.readValue(row.defaultPermissions, PermissionSet.class);
         } catch (JsonProcessingException damaged) {
@@ -68,7 +47,7 @@ public class AccountViews {
         }
     }
 
-    List<SubjectMapping> mappings(AccountEntity row) {
+    public List<SubjectMapping> mappings(AccountEntity row) {
         try {
             return json.readValue(row.mappings, MAPPINGS);
         } catch (JsonProcessingException damaged) {

@@ -3,9 +3,9 @@ package io.penstock.controlplane.account;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.controlplane.audit.Audit;
-import io.penstock.controlplane.credential.GroupEntity;
-import io.penstock.controlplane.credential.GroupRepository;
-import io.penstock.controlplane.credential.ScopeTemplate;
+import io.penstock.controlplane.group.GroupEntity;
+import io.penstock.controlplane.group.GroupRepository;
+import io.penstock.controlplane.group.ScopeTemplate;
 import io.penstock.controlplane.plan.Pool;
 import io.penstock.controlplane.plan.Room;
 import io.penstock.controlplane.tenancy.Locator;
@@ -59,7 +59,7 @@ public class Accounts {
     }
 
     /** `settings` fills in what the caller wants otherwise than by default. */
-    AccountEntity create(
+    public AccountEntity create(
             Scope scope, String projectId, String id, String name, BiConsumer<AccountEntity, DefaultLimits> settings) {
         Room room = pool.room(scope);
         DefaultLimits defaults = new DefaultLimits(room, id);

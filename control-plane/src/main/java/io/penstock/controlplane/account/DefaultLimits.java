@@ -5,8 +5,8 @@ import io.penstock.controlplane.plan.Room;
 import java.util.Collection;
 
 /** The limits that an account gets where none are given: the usual ones, cut down to what the plan has left. Pure. */
-record DefaultLimits(Room room, String accountId) {
-    AccountLimits account() {
+public record DefaultLimits(Room room, String accountId) {
+    public AccountLimits account() {
         AccountLimits usual = AccountLimits.initial();
         return new AccountLimits(
                 count(Limit.CONNECTIONS, usual.connections(), 1),
@@ -22,7 +22,7 @@ record DefaultLimits(Room room, String accountId) {
     }
 
     /** For each of these tiers, so that all of them together fit. */
-    AccountLimits.JetStream tier(Collection<String> tiers) {
+    public AccountLimits.JetStream tier(Collection<String> tiers) {
         return jetStream(
                 tiers.size(), tiers.stream().mapToInt(AccountShare::replicas).sum());
     }

@@ -10,4 +10,7 @@ import java.util.Map;
  * @param blocking whether the streams must not grow meanwhile, because the account's limits alone would not keep them within the
  *     amounts
  */
-record Hold(Map<String, Long> amounts, boolean measured, boolean blocking) {}
+public record Hold(Map<String, Long> amounts, boolean measured, boolean blocking) {
+    /** The kind of the task that measures a hold and releases it. */
+    public static final String TASK = "account.hold";
+}

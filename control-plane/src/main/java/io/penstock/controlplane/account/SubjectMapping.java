@@ -1,8 +1,8 @@
 package io.penstock.controlplane.account;
 
-import io.penstock.controlplane.web.ErrorCode;
-import io.penstock.controlplane.web.ProblemException;
-import io.penstock.controlplane.web.ProblemException.InvalidParameter;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.controlplane.problem.ProblemException.InvalidParameter;
 import io.penstock.controlplane.web.SubjectPatterns;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -19,7 +19,7 @@ public record SubjectMapping(String subject, List<Destination> destinations) {
     public record Destination(String subject, Long weight, String cluster) {}
 
     /** The mappings with defaults filled in. Fails with 422 when one is not possible. */
-    static List<SubjectMapping> checked(List<SubjectMapping> given) {
+    public static List<SubjectMapping> checked(List<SubjectMapping> given) {
         List<InvalidParameter> wrong = new ArrayList<>();
         Set<String> sources = new HashSet<>();
         if (given.size() > MOST) {

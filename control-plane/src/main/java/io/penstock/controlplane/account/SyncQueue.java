@@ -21,7 +21,7 @@ public class SyncQueue {
     Clock clock;
 
     /** A task to work on. `dueAt` tells whether another change came meanwhile. */
-    record Task(String accountId, String orgId, int attempts, Instant dueAt) {}
+    public record Task(String accountId, String orgId, int attempts, Instant dueAt) {}
 
     /** In the transaction of the change. */
     public void enqueue(String orgId, String accountId) {
@@ -48,7 +48,7 @@ public class SyncQueue {
         return generation.longValue();
     }
 
-    List<Task> take(int most) {
+    public List<Task> take(int most) {
         Instant lease = clock.instant().plus(LEASE);
         List<?> rows = database.createNativeQuery("update sync_task set due_at = ?2 where account_id in"
                         + " (select account_id from sync_task where due_at <= ?1 order by due_at limit ?3 for update skip locked)"
@@ -64,14 +64,14 @@ public class SyncQueue {
     }
 
     /** Unless a change came while we worked, which has set another due time. */
-    void done(Task task) {
+    public void done(Task task) {
         database.createNativeQuery("delete from sync_task where account_id = ?1 and due_at = ?2")
                 .setParameter(1, task.accountId())
                 .setParameter(2, task.dueAt())
                 .executeUpdate();
     }
 
-    void again(Task task, Duration wait, boolean failed) {
+    public void again(Task task, Duration wait, boolean failed) {
         database.createNativeQuery("update sync_task set due_at = ?3, attempts = attempts + ?4"
                         + " where account_id = ?1 and due_at = ?2")
                 .setParameter(1, task.accountId())

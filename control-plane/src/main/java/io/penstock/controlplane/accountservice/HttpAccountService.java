@@ -11,7 +11,7 @@ import io.penstock.controlplane.accountservice.AccountService.Issued;
 import io.penstock.controlplane.accountservice.AccountService.LedgerEntry;
 import io.penstock.controlplane.accountservice.AccountService.ManagementCredential;
 import io.penstock.controlplane.accountservice.AccountService.Reason;
-import io.penstock.controlplane.web.ProblemException;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.statement.StatementSecret;
 import jakarta.annotation.PostConstruct;
 import jakarta.enterprise.context.ApplicationScoped;

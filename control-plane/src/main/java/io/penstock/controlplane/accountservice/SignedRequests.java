@@ -1,7 +1,7 @@
 package io.penstock.controlplane.accountservice;
 
-import io.penstock.controlplane.web.ErrorCode;
-import io.penstock.controlplane.web.ProblemException;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.statement.Statement;
 import io.penstock.statement.StatementSecret;
 import io.penstock.statement.StatementSigner;

@@ -3,10 +3,11 @@ package io.penstock.controlplane.audit;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.tenancy.Tenancy;
+import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Paging;
-import io.penstock.controlplane.web.ProblemException;
 import io.penstock.controlplane.web.RequestInfo;
 import io.penstock.controlplane.web.Requires;
 import io.smallrye.common.annotation.RunOnVirtualThread;
@@ -71,7 +72,7 @@ public class AuditResource {
                 throw ProblemException.invalidQuery(name, "there is no such parameter; known are " + PARAMETERS);
             }
         }
-        Paging.Window window = paging.window(uri);
+        Window window = paging.window(uri);
         StringBuilder query = new StringBuilder("orgId = :org and id < :before");
         Map<String, Object> parameters = new HashMap<>();
         parameters.put("before", window.after() == null ? "~" : window.after());

@@ -1,8 +1,8 @@
 package io.penstock.controlplane.billing;
 
 import io.penstock.controlplane.accountservice.AccountService.Reason;
-import io.penstock.controlplane.web.ErrorCode;
-import io.penstock.controlplane.web.ProblemException;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import jakarta.ws.rs.core.HttpHeaders;
 import java.time.Duration;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package io.penstock.controlplane.billingapi;
 
-import io.penstock.controlplane.web.ProblemException;
+import io.penstock.controlplane.problem.ProblemException;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 

@@ -2,9 +2,9 @@ package io.penstock.controlplane.billingapi;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.billing.Billing;
-import io.penstock.controlplane.web.ErrorCode;
-import io.penstock.controlplane.web.ProblemException;
-import io.penstock.controlplane.web.ProblemException.InvalidParameter;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.controlplane.problem.ProblemException.InvalidParameter;
 import jakarta.ws.rs.core.HttpHeaders;
 import java.util.ArrayList;
 import java.util.Arrays;

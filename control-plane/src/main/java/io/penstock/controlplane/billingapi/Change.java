@@ -1,7 +1,7 @@
 package io.penstock.controlplane.billingapi;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.controlplane.web.ProblemException;
+import io.penstock.controlplane.problem.ProblemException;
 import java.util.Map;
 
 /**

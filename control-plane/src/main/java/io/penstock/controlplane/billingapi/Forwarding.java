@@ -8,11 +8,12 @@ import io.penstock.controlplane.accountservice.AccountService.Reason;
 import io.penstock.controlplane.billing.Billing;
 import io.penstock.controlplane.plan.DirectoryFeed;
 import io.penstock.controlplane.plan.EntitlementFeed;
-import io.penstock.controlplane.web.ErrorCode;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Etags;
 import io.penstock.controlplane.web.Idempotency;
 import io.penstock.controlplane.web.Paging;
-import io.penstock.controlplane.web.ProblemException;
 import io.penstock.controlplane.web.RequestInfo;
 import jakarta.inject.Singleton;
 import jakarta.ws.rs.core.HttpHeaders;
@@ -88,7 +89,7 @@ public class Forwarding {
     /** One page of a list. Billing's cursor is sealed like those of our own lists. */
     public Paging.Page<JsonNode> list(String path, Query filters, UriInfo uri) {
         Map<String, String> query = new HashMap<>(filters.paged().values());
-        Paging.Window window = paging.window(uri);
+        Window window = paging.window(uri);
         query.put("limit", Integer.toString(window.size()));
         if (window.after() != null) {
             query.put("cursor", window.after());

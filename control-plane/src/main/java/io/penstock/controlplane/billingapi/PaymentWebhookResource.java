@@ -2,8 +2,8 @@ package io.penstock.controlplane.billingapi;
 
 import io.penstock.controlplane.accountservice.AccountService.Reason;
 import io.penstock.controlplane.billing.Billing;
-import io.penstock.controlplane.web.ErrorCode;
-import io.penstock.controlplane.web.ProblemException;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.web.Public;
 import io.penstock.controlplane.web.RequestInfo;
 import io.smallrye.common.annotation.RunOnVirtualThread;

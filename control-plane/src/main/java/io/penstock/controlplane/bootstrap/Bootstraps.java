@@ -6,13 +6,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.controlplane.org.OrganizationStarter;
 import io.penstock.controlplane.org.Organizations;
 import io.penstock.controlplane.plan.Owners;
-import io.penstock.controlplane.signup.SignupRepository;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Principal;
 import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.web.Background;
-import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.Ids;
-import io.penstock.controlplane.web.ProblemException;
 import io.quarkus.scheduler.Scheduled;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -59,7 +58,7 @@ public class Bootstraps implements OrganizationStarter {
     Organizations organizations;
 
     @Inject
-    SignupRepository signups;
+    OrganizationNames names;
 
     @Inject
     EntityManager database;
@@ -87,9 +86,7 @@ public class Bootstraps implements OrganizationStarter {
         if (find(who) != null || !organizations.memberships(who).isEmpty()) {
             return;
         }
-        String name = tenancy.anonymous(() -> signups.verified(who.sub())
-                .map(signup -> signup.organizationName)
-                .orElse(null));
+        String name = tenancy.anonymous(() -> names.chosenBy(who.sub()).orElse(null));
         BootstrapEntity plan = new BootstrapEntity();
         plan.userId = who.userId();
         prepare(plan, name == null || name.isBlank() ? who.email().replaceAll("@.*", "") : name);

@@ -1,8 +1,8 @@
 package io.penstock.controlplane.broker;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.controlplane.web.ErrorCode;
-import io.penstock.controlplane.web.ProblemException;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 
 /** What the broker's error codes mean to a user of the API. */
 final class BrokerErrors {

@@ -2,8 +2,8 @@ package io.penstock.controlplane.broker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.controlplane.web.ErrorCode;
-import io.penstock.controlplane.web.ProblemException;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 
 /** Settings that the control plane keeps in a stream's metadata for the broker to enforce. The API hides their keys. Pure. */
 public enum MetadataFlag {

@@ -4,12 +4,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.account.AccountRepository;
 import io.penstock.controlplane.accountservice.AccountService;
 import io.penstock.controlplane.audit.Audit;
-import io.penstock.controlplane.operation.Commands;
-import io.penstock.controlplane.operation.DryRuns;
-import io.penstock.controlplane.operation.Outcome;
+import io.penstock.controlplane.command.Commands;
+import io.penstock.controlplane.command.DryRuns;
+import io.penstock.controlplane.command.Outcome;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.Tenancy;
+import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Bodies;
 import io.penstock.controlplane.web.Etags;
 import io.penstock.controlplane.web.Idempotency;
@@ -179,7 +180,7 @@ public class CredentialResource {
     @Path("/accounts/{account}/users")
     public Paging.Page<CredentialViews.User> list(
             @PathParam("account") String account, @QueryParam("filter[name]") String name, @Context UriInfo uri) {
-        Paging.Window window = paging.window(uri);
+        Window window = paging.window(uri);
         String org = tenancy.onResource(request.principal(), account, scope -> accounts.get(scope, account).orgId);
         ledger.refresh(org, account);
         return tenancy.onResource(request.principal(), account, scope -> {

@@ -2,6 +2,9 @@ package io.penstock.controlplane.credential;
 
 import io.penstock.controlplane.account.Accounts;
 import io.penstock.controlplane.account.SyncView;
+import io.penstock.controlplane.group.GroupEntity;
+import io.penstock.controlplane.group.GroupRepository;
+import io.penstock.controlplane.group.ScopeTemplate;
 import io.penstock.controlplane.web.Etags;
 import io.penstock.controlplane.web.Shown;
 import jakarta.enterprise.context.ApplicationScoped;

@@ -5,20 +5,25 @@ import io.penstock.controlplane.account.Accounts;
 import io.penstock.controlplane.account.SyncQueue;
 import io.penstock.controlplane.accountservice.AccountService;
 import io.penstock.controlplane.audit.Audit;
-import io.penstock.controlplane.operation.Commands;
-import io.penstock.controlplane.operation.DryRuns;
-import io.penstock.controlplane.operation.Outcome;
+import io.penstock.controlplane.command.Commands;
+import io.penstock.controlplane.command.DryRuns;
+import io.penstock.controlplane.command.Outcome;
+import io.penstock.controlplane.group.GroupEntity;
+import io.penstock.controlplane.group.GroupRepository;
+import io.penstock.controlplane.group.ScopeTemplate;
+import io.penstock.controlplane.group.TemplateCheck;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Locator;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.Tenancy;
+import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Bodies;
-import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.Etags;
 import io.penstock.controlplane.web.Idempotency;
 import io.penstock.controlplane.web.Names;
 import io.penstock.controlplane.web.Paging;
-import io.penstock.controlplane.web.ProblemException;
 import io.penstock.controlplane.web.RequestInfo;
 import io.penstock.controlplane.web.Requires;
 import io.smallrye.common.annotation.RunOnVirtualThread;
@@ -135,7 +140,7 @@ public class GroupResource {
     @Path("/accounts/{account}/signing-key-groups")
     public Paging.Page<CredentialViews.SigningKeyGroup> list(
             @PathParam("account") String account, @QueryParam("filter[name]") String name, @Context UriInfo uri) {
-        Paging.Window window = paging.window(uri);
+        Window window = paging.window(uri);
         return tenancy.onResource(request.principal(), account, scope -> {
             accounts.get(scope, account);
             List<GroupEntity> rows = groups.named(scope, "accountId", account, window, name);

@@ -2,9 +2,10 @@ package io.penstock.controlplane.credential;
 
 import io.penstock.controlplane.account.AccountRepository;
 import io.penstock.controlplane.audit.Audit;
-import io.penstock.controlplane.operation.DryRuns;
+import io.penstock.controlplane.command.DryRuns;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.tenancy.Tenancy;
+import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Bodies;
 import io.penstock.controlplane.web.Idempotency;
 import io.penstock.controlplane.web.Paging;
@@ -103,7 +104,7 @@ public class IssuanceResource {
     @Requires(Permission.CREDENTIALS_READ)
     @Path("/users/{user}/issuances")
     public Paging.Page<CredentialViews.Issuance> ofUser(@PathParam("user") String id, @Context UriInfo uri) {
-        Paging.Window window = paging.window(uri);
+        Window window = paging.window(uri);
         UserEntity user = tenancy.onResource(request.principal(), id, scope -> users.get(scope, id));
         ledger.refresh(user.orgId, user.accountId);
         return tenancy.onResource(
@@ -117,7 +118,7 @@ public class IssuanceResource {
     @Requires(Permission.CREDENTIALS_READ)
     @Path("/accounts/{account}/issuances")
     public Paging.Page<CredentialViews.Issuance> ofAccount(@PathParam("account") String id, @Context UriInfo uri) {
-        Paging.Window window = paging.window(uri);
+        Window window = paging.window(uri);
         String org = tenancy.onResource(request.principal(), id, scope -> accounts.get(scope, id).orgId);
         ledger.refresh(org, id);
         return tenancy.onResource(

@@ -1,18 +1,20 @@
 package io.penstock.controlplane.credential;
 
-import io.penstock.controlplane.account.Reconciler;
 import io.penstock.controlplane.accountservice.AccountService;
 import io.penstock.controlplane.accountservice.AccountService.Issued;
 import io.penstock.controlplane.audit.Audit;
+import io.penstock.controlplane.group.GroupEntity;
+import io.penstock.controlplane.group.GroupRepository;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.controlplane.reconcile.Reconciler;
 import io.penstock.controlplane.tenancy.Locator;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.tenancy.Principal;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.web.Durations;
-import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.Ids;
-import io.penstock.controlplane.web.ProblemException;
 import io.penstock.controlplane.web.RequestInfo;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;

@@ -3,15 +3,16 @@ package io.penstock.controlplane.credential;
 import io.penstock.controlplane.account.AccountRepository;
 import io.penstock.controlplane.accountservice.AccountService;
 import io.penstock.controlplane.audit.Audit;
-import io.penstock.controlplane.operation.DryRuns;
+import io.penstock.controlplane.command.DryRuns;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.tenancy.Tenancy;
+import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Bodies;
-import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.Idempotency;
 import io.penstock.controlplane.web.JsonSettings;
 import io.penstock.controlplane.web.Paging;
-import io.penstock.controlplane.web.ProblemException;
 import io.penstock.controlplane.web.RequestInfo;
 import io.penstock.controlplane.web.Requires;
 import io.smallrye.common.annotation.RunOnVirtualThread;
@@ -90,7 +91,7 @@ public class RevocationResource {
     @GET
     @Requires(Permission.CREDENTIALS_READ)
     public Paging.Page<Revocation> list(@PathParam("account") String account, @Context UriInfo uri) {
-        Paging.Window window = paging.window(uri);
+        Window window = paging.window(uri);
         check(account);
         List<AccountService.Revocation> all = accountService.revocations(why("revocation.list"), account);
         var page = paging.slice(window, all, AccountService.Revocation::userPublicKey);

@@ -2,8 +2,8 @@ package io.penstock.controlplane.credential;
 
 import io.penstock.controlplane.accountservice.AccountService;
 import io.penstock.controlplane.audit.Audit;
-import io.penstock.controlplane.operation.DueHandler;
-import io.penstock.controlplane.operation.DueTasks;
+import io.penstock.controlplane.task.DueHandler;
+import io.penstock.controlplane.task.DueTasks;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.web.Ids;

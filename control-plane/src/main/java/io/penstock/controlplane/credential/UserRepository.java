@@ -1,8 +1,8 @@
 package io.penstock.controlplane.credential;
 
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.TenantRepository;
-import io.penstock.controlplane.web.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.LockModeType;
 import java.util.Collection;

@@ -1,7 +1,7 @@
 package io.penstock.controlplane.credential;
 
-import io.penstock.controlplane.web.ErrorCode;
-import io.penstock.controlplane.web.ProblemException;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import java.util.List;
 
 /** Tags of a user, kept as one text with line ends between. */

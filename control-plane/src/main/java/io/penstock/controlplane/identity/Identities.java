@@ -1,9 +1,9 @@
 package io.penstock.controlplane.identity;
 
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Principal;
-import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.Outages;
-import io.penstock.controlplane.web.ProblemException;
 import io.quarkus.oidc.RefreshToken;
 import io.quarkus.security.identity.CurrentIdentityAssociation;
 import io.quarkus.security.identity.SecurityIdentity;

@@ -2,7 +2,7 @@ package io.penstock.controlplane.identity;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.penstock.controlplane.web.ProblemException;
+import io.penstock.controlplane.problem.ProblemException;
 import jakarta.inject.Singleton;
 import jakarta.ws.rs.core.NewCookie;
 import java.io.IOException;

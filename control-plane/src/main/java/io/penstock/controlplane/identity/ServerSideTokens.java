@@ -1,6 +1,6 @@
 package io.penstock.controlplane.identity;
 
-import io.penstock.controlplane.web.ProblemException;
+import io.penstock.controlplane.problem.ProblemException;
 import io.quarkus.oidc.AuthorizationCodeTokens;
 import io.quarkus.oidc.OidcRequestContext;
 import io.quarkus.oidc.OidcTenantConfig;

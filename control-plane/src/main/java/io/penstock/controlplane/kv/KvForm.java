@@ -6,11 +6,11 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.broker.ConfigCodec;
 import io.penstock.controlplane.broker.Configs;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.stream.BucketFields;
 import io.penstock.controlplane.stream.Buckets;
 import io.penstock.controlplane.stream.StreamKind;
-import io.penstock.controlplane.web.ErrorCode;
-import io.penstock.controlplane.web.ProblemException;
 
 /** A key-value bucket as a stream, by the conventions that all clients keep. Pure. */
 final class KvForm implements Buckets.Form {

@@ -2,16 +2,17 @@ package io.penstock.controlplane.kv;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.controlplane.operation.DryRuns;
+import io.penstock.controlplane.command.DryRuns;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.stream.Buckets;
 import io.penstock.controlplane.stream.StreamAccess;
 import io.penstock.controlplane.tenancy.Permission;
+import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Bodies;
-import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.Etags;
 import io.penstock.controlplane.web.Names;
 import io.penstock.controlplane.web.Paging;
-import io.penstock.controlplane.web.ProblemException;
 import io.penstock.controlplane.web.Requires;
 import io.penstock.controlplane.web.SubjectPatterns;
 import io.penstock.controlplane.web.Tagged;
@@ -155,7 +156,7 @@ public class KvResource {
             @PathParam("bucket") String bucket,
             @QueryParam("filter") String filter,
             @Context UriInfo uri) {
-        Paging.Window window = paging.window(uri);
+        Window window = paging.window(uri);
         String wanted = filter == null ? ">" : filter;
         if (!SubjectPatterns.isPattern(wanted)) {
             throw ProblemException.invalidQuery("filter", "keys with wildcards, such as orders.>");

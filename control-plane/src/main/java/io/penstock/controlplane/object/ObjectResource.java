@@ -2,9 +2,10 @@ package io.penstock.controlplane.object;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.controlplane.operation.DryRuns;
+import io.penstock.controlplane.command.DryRuns;
 import io.penstock.controlplane.stream.Buckets;
 import io.penstock.controlplane.tenancy.Permission;
+import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Paging;
 import io.penstock.controlplane.web.Requires;
 import io.smallrye.common.annotation.RunOnVirtualThread;
@@ -120,7 +121,7 @@ public class ObjectResource {
     @Path("/{bucket}/items")
     public Paging.Page<ObjectItem> items(
             @PathParam("account") String account, @PathParam("bucket") String bucket, @Context UriInfo uri) {
-        Paging.Window window = paging.window(uri);
+        Window window = paging.window(uri);
         buckets.find(account, bucket, ObjectForm.OBJECTS, Permission.OBJECTS_READ);
         return paging.page(
                 window,

@@ -3,6 +3,7 @@ package io.penstock.controlplane.operation;
 import io.penstock.controlplane.account.AccountRepository;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.tenancy.Tenancy;
+import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Paging;
 import io.penstock.controlplane.web.RequestInfo;
 import io.penstock.controlplane.web.Requires;
@@ -49,7 +50,7 @@ public class OperationResource {
     @Requires(Permission.ACCOUNTS_READ)
     @Path("/accounts/{account}/operations")
     public Paging.Page<Operations.View> list(@PathParam("account") String account, @Context UriInfo uri) {
-        Paging.Window window = paging.window(uri);
+        Window window = paging.window(uri);
         return tenancy.onResource(request.principal(), account, scope -> {
             accounts.any(scope, account);
             return paging.page(

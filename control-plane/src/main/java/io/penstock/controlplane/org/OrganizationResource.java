@@ -4,6 +4,7 @@ import io.penstock.controlplane.audit.Audit;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.Tenancy;
+import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Bodies;
 import io.penstock.controlplane.web.Etags;
 import io.penstock.controlplane.web.Idempotency;
@@ -91,7 +92,7 @@ public class OrganizationResource {
     @Self(tokens = true)
     @Path("/orgs")
     public Paging.Page<Organization> list(@Context UriInfo uri) {
-        Paging.Window window = paging.window(uri);
+        Window window = paging.window(uri);
         List<Organization> all = organizations.memberships(request.principal()).stream()
                 .map(membership -> tenancy.onResource(request.principal(), membership.id(), this::loadIfAllowed))
                 .flatMap(Optional::stream)

@@ -1,7 +1,7 @@
 package io.penstock.controlplane.plan;
 
-import io.penstock.controlplane.web.ErrorCode;
-import io.penstock.controlplane.web.ProblemException;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import java.util.Arrays;
 import java.util.Optional;
 

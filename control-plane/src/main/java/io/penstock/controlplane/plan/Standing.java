@@ -1,8 +1,8 @@
 package io.penstock.controlplane.plan;
 
 import com.fasterxml.jackson.annotation.JsonValue;
-import io.penstock.controlplane.web.ErrorCode;
-import io.penstock.controlplane.web.ProblemException;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import java.time.Instant;
 import java.util.Locale;
 import java.util.Objects;

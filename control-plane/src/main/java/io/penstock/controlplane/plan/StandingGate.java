@@ -1,10 +1,10 @@
 package io.penstock.controlplane.plan;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.web.Bodies;
-import io.penstock.controlplane.web.ErrorCode;
-import io.penstock.controlplane.web.ProblemException;
 import io.penstock.controlplane.web.Public;
 import io.penstock.controlplane.web.RequestInfo;
 import io.penstock.controlplane.web.Requires;

@@ -1,7 +1,7 @@
 package io.penstock.controlplane.project;
 
-import io.penstock.controlplane.web.ErrorCode;
-import io.penstock.controlplane.web.ProblemException;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.ArrayList;
 import java.util.List;

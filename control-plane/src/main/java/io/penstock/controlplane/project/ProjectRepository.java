@@ -2,11 +2,11 @@ package io.penstock.controlplane.project;
 
 import io.penstock.controlplane.plan.Limit;
 import io.penstock.controlplane.plan.Pool;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Locator;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.TenantRepository;
-import io.penstock.controlplane.web.Paging;
-import io.penstock.controlplane.web.ProblemException;
+import io.penstock.controlplane.tenancy.Window;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.time.Instant;
@@ -49,7 +49,7 @@ public class ProjectRepository extends TenantRepository<ProjectEntity> {
     }
 
     /** As the other windows, of `only` these projects where it is given, and of one name where it is given. */
-    List<ProjectEntity> window(Scope scope, Optional<Set<String>> only, String name, Paging.Window window) {
+    List<ProjectEntity> window(Scope scope, Optional<Set<String>> only, String name, Window window) {
         Map<String, Object> parameters = new HashMap<>();
         parameters.put("org", scope.orgId());
         parameters.put("after", window.after() == null ? "" : window.after());

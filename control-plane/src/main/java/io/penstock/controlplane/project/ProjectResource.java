@@ -4,22 +4,23 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.account.AccountRepository;
 import io.penstock.controlplane.account.SyncQueue;
 import io.penstock.controlplane.audit.Audit;
-import io.penstock.controlplane.operation.Commands;
-import io.penstock.controlplane.operation.DryRuns;
-import io.penstock.controlplane.operation.Outcome;
+import io.penstock.controlplane.command.Commands;
+import io.penstock.controlplane.command.DryRuns;
+import io.penstock.controlplane.command.Outcome;
 import io.penstock.controlplane.plan.Pool;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Locator;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.Tenancy;
+import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Bodies;
-import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.Etags;
 import io.penstock.controlplane.web.Idempotency;
 import io.penstock.controlplane.web.Ids;
 import io.penstock.controlplane.web.Names;
 import io.penstock.controlplane.web.Paging;
-import io.penstock.controlplane.web.ProblemException;
 import io.penstock.controlplane.web.RequestInfo;
 import io.penstock.controlplane.web.Requires;
 import io.penstock.controlplane.web.Shown;
@@ -155,7 +156,7 @@ public class ProjectResource {
     @Path("/orgs/{org}/projects")
     public Paging.Page<Project> list(
             @PathParam("org") String org, @QueryParam("filter[name]") String name, @Context UriInfo uri) {
-        Paging.Window window = paging.window(uri);
+        Window window = paging.window(uri);
         return tenancy.onOrganization(request.principal(), org, scope -> {
             Optional<Set<String>> visible = scope.rights().projectsFor(Permission.PROJECTS_READ);
             List<ProjectEntity> rows = projects.window(scope, visible, name, window);

@@ -3,8 +3,8 @@ package io.penstock.controlplane.sharing;
 import io.penstock.claims.ActivationClaims;
 import io.penstock.claims.InvalidTokenException;
 import io.penstock.claims.JwtDecoder;
-import io.penstock.controlplane.web.ErrorCode;
-import io.penstock.controlplane.web.ProblemException;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.web.SubjectPatterns;
 import java.time.Instant;
 

@@ -3,11 +3,12 @@ package io.penstock.controlplane.sharing;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.account.AccountRepository;
 import io.penstock.controlplane.account.SyncView;
-import io.penstock.controlplane.operation.Commands;
-import io.penstock.controlplane.operation.Outcome;
+import io.penstock.controlplane.command.Commands;
+import io.penstock.controlplane.command.Outcome;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.Tenancy;
+import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Bodies;
 import io.penstock.controlplane.web.Etags;
 import io.penstock.controlplane.web.Names;
@@ -156,7 +157,7 @@ public class ExportResource {
     @Path("/accounts/{account}/exports")
     public Paging.Page<Export> list(
             @PathParam("account") String account, @QueryParam("filter[name]") String name, @Context UriInfo uri) {
-        Paging.Window window = paging.window(uri);
+        Window window = paging.window(uri);
         return tenancy.onResource(request.principal(), account, scope -> {
             accounts.get(scope, account);
             List<ExportEntity> rows = repository.named(scope, "accountId", account, window, name);

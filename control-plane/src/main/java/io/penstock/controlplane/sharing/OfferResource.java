@@ -1,10 +1,11 @@
 package io.penstock.controlplane.sharing;
 
-import io.penstock.controlplane.operation.DryRuns;
-import io.penstock.controlplane.operation.Outcome;
+import io.penstock.controlplane.command.DryRuns;
+import io.penstock.controlplane.command.Outcome;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.Tenancy;
+import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Bodies;
 import io.penstock.controlplane.web.Etags;
 import io.penstock.controlplane.web.Idempotency;
@@ -77,7 +78,7 @@ public class OfferResource {
     @GET
     @Requires(Permission.SHARING_READ)
     public Paging.Page<Offer> list(@PathParam("account") String account, @Context UriInfo uri) {
-        Paging.Window window = paging.window(uri);
+        Window window = paging.window(uri);
         return tenancy.onResource(request.principal(), account, scope -> offers.list(scope, account, paging, window));
     }
 

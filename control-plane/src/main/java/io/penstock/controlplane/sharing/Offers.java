@@ -3,12 +3,13 @@ package io.penstock.controlplane.sharing;
 import io.penstock.controlplane.account.AccountEntity;
 import io.penstock.controlplane.account.AccountRepository;
 import io.penstock.controlplane.audit.Audit;
-import io.penstock.controlplane.operation.Outcome;
+import io.penstock.controlplane.command.Outcome;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Scope;
-import io.penstock.controlplane.web.ErrorCode;
+import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Etags;
 import io.penstock.controlplane.web.Paging;
-import io.penstock.controlplane.web.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.time.Clock;
@@ -35,7 +36,7 @@ public class Offers {
     @Inject
     Clock clock;
 
-    Paging.Page<OfferResource.Offer> list(Scope scope, String accountId, Paging paging, Paging.Window window) {
+    Paging.Page<OfferResource.Offer> list(Scope scope, String accountId, Paging paging, Window window) {
         AccountEntity account = accounts.get(scope, accountId);
         return paging.page(window, shares.offers(account, window), row -> row.id, row -> view(scope, account, row));
     }

@@ -1,8 +1,8 @@
 package io.penstock.controlplane.sharing;
 
 import io.penstock.controlplane.accountservice.AccountService;
-import io.penstock.controlplane.operation.DueHandler;
-import io.penstock.controlplane.operation.DueTasks;
+import io.penstock.controlplane.task.DueHandler;
+import io.penstock.controlplane.task.DueTasks;
 import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.web.Ids;
 import jakarta.enterprise.context.ApplicationScoped;

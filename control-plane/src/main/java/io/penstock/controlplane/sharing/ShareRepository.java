@@ -1,9 +1,9 @@
 package io.penstock.controlplane.sharing;
 
 import io.penstock.controlplane.account.AccountEntity;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.TenantRepository;
-import io.penstock.controlplane.web.Paging;
-import io.penstock.controlplane.web.ProblemException;
+import io.penstock.controlplane.tenancy.Window;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.Collection;
 import java.util.List;
@@ -29,7 +29,7 @@ public class ShareRepository extends TenantRepository<ShareEntity> {
                 .orElseThrow(ProblemException::notFound);
     }
 
-    List<ShareEntity> offers(AccountEntity account, Paging.Window window) {
+    List<ShareEntity> offers(AccountEntity account, Window window) {
         return find(
                         "targetPublicKey = ?1 and state <> 'revoked' and id > ?2 order by id",
                         account.publicKey == null ? "" : account.publicKey,

@@ -1,12 +1,13 @@
 package io.penstock.controlplane.sharing;
 
 import io.penstock.controlplane.accountservice.AccountService;
-import io.penstock.controlplane.operation.Commands;
-import io.penstock.controlplane.operation.DryRuns;
-import io.penstock.controlplane.operation.Outcome;
+import io.penstock.controlplane.command.Commands;
+import io.penstock.controlplane.command.DryRuns;
+import io.penstock.controlplane.command.Outcome;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.Tenancy;
+import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Bodies;
 import io.penstock.controlplane.web.Etags;
 import io.penstock.controlplane.web.Idempotency;
@@ -105,7 +106,7 @@ public class ShareResource {
     @Requires(Permission.SHARING_READ)
     @Path("/exports/{export}/shares")
     public Paging.Page<Share> list(@PathParam("export") String export, @Context UriInfo uri) {
-        Paging.Window window = paging.window(uri);
+        Window window = paging.window(uri);
         return tenancy.onResource(request.principal(), export, scope -> {
             exports.get(scope, export);
             return paging.page(

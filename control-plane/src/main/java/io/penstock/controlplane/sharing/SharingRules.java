@@ -1,9 +1,9 @@
 package io.penstock.controlplane.sharing;
 
 import io.penstock.claims.ShareOverlap;
-import io.penstock.controlplane.web.ErrorCode;
-import io.penstock.controlplane.web.ProblemException;
-import io.penstock.controlplane.web.ProblemException.InvalidParameter;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.controlplane.problem.ProblemException.InvalidParameter;
 import io.penstock.controlplane.web.SubjectPatterns;
 import java.util.ArrayList;
 import java.util.List;

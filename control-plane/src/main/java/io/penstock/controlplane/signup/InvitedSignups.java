@@ -5,9 +5,9 @@ import io.penstock.controlplane.identity.Persons;
 import io.penstock.controlplane.identity.UserDirectory;
 import io.penstock.controlplane.identity.UserDirectory.DirectoryUser;
 import io.penstock.controlplane.identity.Users;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Tenancy;
-import io.penstock.controlplane.web.ErrorCode;
-import io.penstock.controlplane.web.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.Optional;
 

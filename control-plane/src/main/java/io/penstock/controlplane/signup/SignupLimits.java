@@ -1,9 +1,9 @@
 package io.penstock.controlplane.signup;
 
 import io.penstock.controlplane.mail.Mailboxes;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Tenancy;
-import io.penstock.controlplane.web.ErrorCode;
-import io.penstock.controlplane.web.ProblemException;
 import io.penstock.controlplane.web.Secrets;
 import io.quarkus.scheduler.Scheduled;
 import io.smallrye.common.annotation.RunOnVirtualThread;

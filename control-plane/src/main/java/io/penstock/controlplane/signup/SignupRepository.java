@@ -1,5 +1,6 @@
 package io.penstock.controlplane.signup;
 
+import io.penstock.controlplane.bootstrap.OrganizationNames;
 import io.quarkus.hibernate.orm.panache.PanacheRepositoryBase;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.persistence.LockModeType;
@@ -7,7 +8,7 @@ import java.util.Optional;
 
 /** Sign-ups, found by id, link or address. */
 @ApplicationScoped
-public class SignupRepository implements PanacheRepositoryBase<SignupEntity, String> {
+public class SignupRepository implements PanacheRepositoryBase<SignupEntity, String>, OrganizationNames {
     Optional<SignupEntity> locked(String id) {
         return findByIdOptional(id, LockModeType.PESSIMISTIC_WRITE);
     }
@@ -25,8 +26,10 @@ public class SignupRepository implements PanacheRepositoryBase<SignupEntity, Str
                 exceptId);
     }
 
-    public Optional<SignupEntity> verified(String directoryId) {
+    @Override
+    public Optional<String> chosenBy(String directoryId) {
         return find("directoryId = ?1 and state = 'verified' order by createdAt desc", directoryId)
-                .firstResultOptional();
+                .firstResultOptional()
+                .map(signup -> signup.organizationName);
     }
 }

@@ -2,13 +2,13 @@ package io.penstock.controlplane.signup;
 
 import io.penstock.controlplane.identity.Persons;
 import io.penstock.controlplane.identity.UserDirectory;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.signup.SignupResource.Signup;
 import io.penstock.controlplane.signup.SignupResource.SignupRequest;
 import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.web.Background;
-import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.Ids;
-import io.penstock.controlplane.web.ProblemException;
 import io.penstock.controlplane.web.Secrets;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;

@@ -5,8 +5,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.billingapi.Change;
 import io.penstock.controlplane.tenancy.Tenancy;
+import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Ids;
-import io.penstock.controlplane.web.Paging;
 import io.penstock.controlplane.web.RequestInfo;
 import jakarta.inject.Singleton;
 import jakarta.persistence.EntityManager;
@@ -62,7 +62,7 @@ class StaffAudit {
     }
 
     /** Newest first, and one more than the window holds. An empty {@code org} stands for all tenants. */
-    List<StaffResource.StaffAuditEvent> read(String org, Paging.Window window) {
+    List<StaffResource.StaffAuditEvent> read(String org, Window window) {
         List<?> rows = tenancy.staff(() -> database.createNativeQuery(
                         "select id, time, actor, action, org_id, result, details from staff_audit_event"
                                 + " where (?1 = '' or id < ?1) and (?2 = '' or org_id = ?2) order by id desc limit ?3")

@@ -6,8 +6,8 @@ import io.penstock.controlplane.billingapi.BillingPaths;
 import io.penstock.controlplane.billingapi.Change;
 import io.penstock.controlplane.billingapi.Forwarding;
 import io.penstock.controlplane.org.OrganizationRepository;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Tenancy;
-import io.penstock.controlplane.web.ProblemException;
 import jakarta.inject.Singleton;
 import jakarta.ws.rs.core.Response;
 

@@ -3,6 +3,7 @@ package io.penstock.controlplane.staff;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.billingapi.Forwarding;
 import io.penstock.controlplane.billingapi.Query;
+import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Paging;
 import io.penstock.controlplane.web.RequestInfo;
 import io.penstock.controlplane.web.Staff;
@@ -85,7 +86,7 @@ public class StaffResource {
     @Path("/audit")
     public Paging.Page<StaffAuditEvent> audit(@Context UriInfo uri) {
         String org = new Query(uri).id("org_id").paged().values().getOrDefault("org_id", "");
-        Paging.Window window = paging.window(uri);
+        Window window = paging.window(uri);
         return paging.page(window, audit.read(org, window), StaffAuditEvent::id, event -> event);
     }
 }

@@ -2,6 +2,7 @@ package io.penstock.controlplane.stream;
 
 import io.penstock.controlplane.account.AccountAccess;
 import io.penstock.controlplane.tenancy.Permission;
+import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Paging;
 import io.penstock.controlplane.web.Requires;
 import io.smallrye.common.annotation.RunOnVirtualThread;
@@ -42,7 +43,7 @@ public class DeletedStreamResource {
     @GET
     @Requires(Permission.STREAMS_READ)
     public Paging.Page<DeletedStream> list(@PathParam("account") String account, @Context UriInfo uri) {
-        Paging.Window window = paging.window(uri);
+        Window window = paging.window(uri);
         List<StreamRecord> rows = access.require(
                 account,
                 Permission.STREAMS_READ,

@@ -4,10 +4,11 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.audit.BrokerAudit;
 import io.penstock.controlplane.broker.JetStream;
-import io.penstock.controlplane.operation.DryRuns;
+import io.penstock.controlplane.command.DryRuns;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Permission;
+import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Paging;
-import io.penstock.controlplane.web.ProblemException;
 import io.penstock.controlplane.web.Requires;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.inject.Inject;
@@ -58,7 +59,7 @@ public class MessageResource {
             @QueryParam("subject") String subject,
             @QueryParam("max_payload") String maxPayload,
             @Context UriInfo uri) {
-        Paging.Window window = paging.window(uri, MAX_PAGE);
+        Window window = paging.window(uri, MAX_PAGE);
         long start = startSeq == null ? 0 : number("start_seq", startSeq, 0, Long.MAX_VALUE);
         int preview = maxPayload == null ? PREVIEW : (int) number("max_payload", maxPayload, 0, 1 << 20);
         int newest = last == null ? 0 : (int) number("last", last, 1, MAX_PAGE);

@@ -3,11 +3,11 @@ package io.penstock.controlplane.stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.broker.JetStream;
 import io.penstock.controlplane.broker.MetadataFlag;
-import io.penstock.controlplane.operation.DueHandler;
-import io.penstock.controlplane.operation.DueTasks;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.controlplane.task.DueHandler;
+import io.penstock.controlplane.task.DueTasks;
 import io.penstock.controlplane.tenancy.Tenancy;
-import io.penstock.controlplane.web.ErrorCode;
-import io.penstock.controlplane.web.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 
 /**

@@ -5,9 +5,9 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.broker.ConfigCodec;
 import io.penstock.controlplane.broker.MetadataFlag;
-import io.penstock.controlplane.web.ErrorCode;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.web.Names;
-import io.penstock.controlplane.web.ProblemException;
 import java.util.List;
 
 /** What bodies about streams have beside the broker's configuration. Pure. */

@@ -6,16 +6,17 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.broker.Configs;
 import io.penstock.controlplane.broker.JetStream;
 import io.penstock.controlplane.broker.Views;
-import io.penstock.controlplane.operation.DryRuns;
+import io.penstock.controlplane.command.DryRuns;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Permission;
+import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Bodies;
-import io.penstock.controlplane.web.ErrorCode;
 import io.penstock.controlplane.web.Etags;
 import io.penstock.controlplane.web.Idempotency;
 import io.penstock.controlplane.web.JsonSettings;
 import io.penstock.controlplane.web.Listing;
 import io.penstock.controlplane.web.Paging;
-import io.penstock.controlplane.web.ProblemException;
 import io.penstock.controlplane.web.Requires;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.inject.Inject;
@@ -238,7 +239,7 @@ public class StreamResource {
             @PathParam("stream") String stream,
             @QueryParam("filter") String filter,
             @Context UriInfo uri) {
-        Paging.Window window = paging.window(uri);
+        Window window = paging.window(uri);
         access.require(account, stream, Permission.STREAMS_READ);
         List<SubjectCount> all = jetStream.subjects(account, stream, filter == null ? ">" : filter).entrySet().stream()
                 .map(count -> new SubjectCount(count.getKey(), Long.toString(count.getValue())))

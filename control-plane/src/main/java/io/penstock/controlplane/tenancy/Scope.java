@@ -1,7 +1,7 @@
 package io.penstock.controlplane.tenancy;
 
-import io.penstock.controlplane.web.ErrorCode;
-import io.penstock.controlplane.web.ProblemException;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 
 /**
  * The one organisation that a transaction works for, who works, and what they may. `projectId` is that of the object asked for, null for

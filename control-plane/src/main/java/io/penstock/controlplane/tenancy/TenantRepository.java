@@ -1,7 +1,6 @@
 package io.penstock.controlplane.tenancy;
 
-import io.penstock.controlplane.web.Paging;
-import io.penstock.controlplane.web.ProblemException;
+import io.penstock.controlplane.problem.ProblemException;
 import io.quarkus.hibernate.orm.panache.PanacheRepositoryBase;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +18,7 @@ public abstract class TenantRepository<E extends TenantEntity> implements Panach
     }
 
     /** Up to one row more than the window holds, of those whose `field` is `value`, in order of ids. */
-    public List<E> window(Scope scope, String field, String value, Paging.Window window) {
+    public List<E> window(Scope scope, String field, String value, Window window) {
         String after = window.after() == null ? "" : window.after();
         return find("orgId = ?1 and " + field + " = ?2 and id > ?3 order by id", scope.orgId(), value, after)
                 .page(0, window.size() + 1)
@@ -28,7 +27,7 @@ public abstract class TenantRepository<E extends TenantEntity> implements Panach
 
     /** As {@link #window}, of those that a further condition holds for; its parameters start at `?4`. */
     public List<E> window(
-            Scope scope, String field, String value, Paging.Window window, String condition, Object... parameters) {
+            Scope scope, String field, String value, Window window, String condition, Object... parameters) {
         List<Object> all = new ArrayList<>();
         all.add(scope.orgId());
         all.add(value);
@@ -40,14 +39,14 @@ public abstract class TenantRepository<E extends TenantEntity> implements Panach
     }
 
     /** As {@link #window}, of those called `name`; of all when that is null. */
-    public List<E> named(Scope scope, String field, String value, Paging.Window window, String name) {
+    public List<E> named(Scope scope, String field, String value, Window window, String name) {
         return name == null
                 ? window(scope, field, value, window)
                 : window(scope, field, value, window, "name = ?4", name);
     }
 
     /** As {@link #window}, newest first. */
-    public List<E> newest(Scope scope, String field, String value, Paging.Window window) {
+    public List<E> newest(Scope scope, String field, String value, Window window) {
         String before = window.after() == null ? "~" : window.after();
         return find("orgId = ?1 and " + field + " = ?2 and id < ?3 order by id desc", scope.orgId(), value, before)
                 .page(0, window.size() + 1)

@@ -1,5 +1,7 @@
 package io.penstock.controlplane.web;
 
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.quarkus.oidc.OIDCException;
 import io.vertx.core.http.HttpClosedException;
 import jakarta.ws.rs.ProcessingException;

@@ -1,5 +1,7 @@
 package io.penstock.controlplane.web;
 
+import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.controlplane.tenancy.Window;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.ws.rs.core.UriInfo;
@@ -21,9 +23,6 @@ public class Paging {
 
     @Inject
     RequestInfo request;
-
-    /** What a list is asked for. `after` is the position of the last row seen, or null at the start. */
-    public record Window(String list, int size, String after) {}
 
     /** A page of rows. */
     public record Page<T>(List<T> data, Links page) {}

@@ -1,5 +1,7 @@
 package io.penstock.controlplane.web;
 
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Principal;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.inject.Inject;
@@ -50,7 +52,7 @@ public class RateLimits {
             this.burst = burst;
         }
 
-        static Kind of(String method, String path) {
+        public static Kind of(String method, String path) {
             if ("GET".equals(method) || "HEAD".equals(method)) {
                 return path.contains("/messages") || path.endsWith("/subjects") ? BROWSE : READ;
             }
@@ -72,7 +74,7 @@ public class RateLimits {
         }
     }
 
-    void principal(Principal who, Kind kind, RoutingContext routing) {
+    public void principal(Principal who, Kind kind, RoutingContext routing) {
         double left = take(who.meter() + "|" + kind, kind);
         routing.response()
                 .putHeader(
@@ -83,7 +85,7 @@ public class RateLimits {
         refuseBelowZero(left, kind);
     }
 
-    void anonymous(String ip, boolean changes) {
+    public void anonymous(String ip, boolean changes) {
         Kind kind = changes ? Kind.ANONYMOUS : Kind.ANONYMOUS_READ;
         refuseBelowZero(take(ip + "|" + kind, kind), kind);
     }

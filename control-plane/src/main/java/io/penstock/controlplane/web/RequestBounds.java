@@ -1,5 +1,7 @@
 package io.penstock.controlplane.web;
 
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.quarkus.runtime.configuration.MemorySizeConverter;
 import io.quarkus.vertx.http.runtime.VertxHttpRecorder;
 import io.vertx.core.http.HttpServerRequest;
@@ -18,7 +20,7 @@ import org.eclipse.microprofile.config.ConfigProvider;
  * The bounds of a request's size. The HTTP server refuses without a body, so its own limits lie above these, or are checked after
  * them.
  */
-final class RequestBounds {
+public final class RequestBounds {
     /** The HTTP server's limit for the request line and for the headers, as application.properties sets it. */
     private static final int SHIPPED_SERVER_LIMIT = 128 * 1024;
 
@@ -71,7 +73,7 @@ final class RequestBounds {
     }
 
     /** Reads a body of unknown length up to the bound. Blocks. */
-    static void readChunkedBody(ContainerRequestContext context, RoutingContext routing) {
+    public static void readChunkedBody(ContainerRequestContext context, RoutingContext routing) {
         if (routing.request().getHeader("Transfer-Encoding") == null) {
             return;
         }

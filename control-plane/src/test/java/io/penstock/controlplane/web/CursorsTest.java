@@ -3,6 +3,7 @@ package io.penstock.controlplane.web;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.penstock.controlplane.problem.ProblemException;
 import java.util.Base64;
 import org.junit.jupiter.api.Test;
 
