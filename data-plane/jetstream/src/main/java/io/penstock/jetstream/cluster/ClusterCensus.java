@@ -5,6 +5,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.account.Census;
 import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.cluster.hosting.GroupUsage;
+import io.penstock.jetstream.cluster.meta.MetaMachine;
+import io.penstock.jetstream.cluster.rpc.PeerRpc;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.quota.Count;
@@ -23,7 +26,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /** Asks all nodes what an account uses of one limit. Owned by the loop. */
-final class ClusterCensus implements Census {
+public final class ClusterCensus implements Census {
     private static final String QUESTION = "quota";
 
     /** A node that takes longer counts as offline. */
@@ -34,10 +37,10 @@ final class ClusterCensus implements Census {
 
     private final GroupHost host;
     private final MetaMachine machine;
-    private final Peers peers;
+    private final PeerRpc peers;
     private final GroupUsage usage;
 
-    ClusterCensus(GroupHost host, MetaMachine machine, Peers peers, GroupUsage usage) {
+    public ClusterCensus(GroupHost host, MetaMachine machine, PeerRpc peers, GroupUsage usage) {
         this.host = host;
         this.machine = machine;
         this.peers = peers;
@@ -54,7 +57,7 @@ final class ClusterCensus implements Census {
 
     @Override
     public void count(HostedAccount account, QuotaKey key, boolean reclaim, Consumer<Count> result) {
-        ObjectNode question = Peers.question(QUESTION)
+        ObjectNode question = PeerRpc.question(QUESTION)
                 .put("account", account.name())
                 .put("resource", key.resource().name())
                 .put("tier", key.tier())

@@ -8,6 +8,16 @@ import io.penstock.consensus.ReplicatedLog.Role;
 import io.penstock.jetstream.api.request.ClusterViews;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.cluster.hosting.GroupHosting;
+import io.penstock.jetstream.cluster.hosting.HaAssets;
+import io.penstock.jetstream.cluster.membership.ClusterSettings;
+import io.penstock.jetstream.cluster.membership.MembershipStatus;
+import io.penstock.jetstream.cluster.meta.GroupEntry;
+import io.penstock.jetstream.cluster.meta.MetaMachine;
+import io.penstock.jetstream.cluster.meta.MetaState;
+import io.penstock.jetstream.cluster.meta.NodeEntry;
+import io.penstock.jetstream.cluster.placement.PlacementCandidates;
+import io.penstock.jetstream.cluster.rpc.NodeStatus;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.state.StreamMachine;
@@ -30,17 +40,17 @@ public final class ClusterReports {
     private final GroupHost host;
     private final MetaMachine machine;
     private final GroupHosting groups;
-    private final Nodes nodes;
+    private final PlacementCandidates nodes;
     private final ClusterSettings settings;
-    private final Standing standing;
+    private final MembershipStatus standing;
 
-    ClusterReports(
+    public ClusterReports(
             GroupHost host,
             MetaMachine machine,
             GroupHosting groups,
-            Nodes nodes,
+            PlacementCandidates nodes,
             ClusterSettings settings,
-            Standing standing) {
+            MembershipStatus standing) {
         this.standing = standing;
         this.host = host;
         this.machine = machine;
@@ -198,7 +208,7 @@ public final class ClusterReports {
     }
 
     /** As {@link Assignments#desired}. */
-    Assignments.Desired desired(StreamMachine stream) {
+    public Assignments.Desired desired(StreamMachine stream) {
         StreamAssignment found =
                 machine.state().stream(stream.account(), stream.config().name());
         if (found == null || found.generation() != stream.generation() || found.version() < stream.version()) {

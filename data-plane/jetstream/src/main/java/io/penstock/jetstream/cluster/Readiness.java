@@ -1,6 +1,15 @@
 package io.penstock.jetstream.cluster;
 
 import io.penstock.consensus.RaftGroup;
+import io.penstock.jetstream.cluster.hosting.GroupHosting;
+import io.penstock.jetstream.cluster.membership.ClusterSettings;
+import io.penstock.jetstream.cluster.meta.GroupEntry;
+import io.penstock.jetstream.cluster.meta.MetaMachine;
+import io.penstock.jetstream.cluster.meta.MetaRecord;
+import io.penstock.jetstream.cluster.meta.MetaState;
+import io.penstock.jetstream.cluster.placement.GroupPlacer;
+import io.penstock.jetstream.cluster.placement.Placement;
+import io.penstock.jetstream.cluster.placement.PlacementCandidates;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedGroup;
 import java.util.List;
@@ -17,10 +26,15 @@ final class Readiness {
     private final GroupHost host;
     private final MetaMachine machine;
     private final GroupHosting groups;
-    private final Nodes nodes;
+    private final PlacementCandidates nodes;
     private final ClusterSettings settings;
 
-    Readiness(GroupHost host, MetaMachine machine, GroupHosting groups, Nodes nodes, ClusterSettings settings) {
+    Readiness(
+            GroupHost host,
+            MetaMachine machine,
+            GroupHosting groups,
+            PlacementCandidates nodes,
+            ClusterSettings settings) {
         this.host = host;
         this.machine = machine;
         this.groups = groups;
@@ -55,7 +69,7 @@ final class Readiness {
             }
         }
         // Only asked for: the metadata's leader makes them by itself.
-        MetaRecord.GroupSet next = new StreamGroups(machine, nodes, new Random()).missingDefault();
+        MetaRecord.GroupSet next = new GroupPlacer(machine, nodes, new Random()).missingDefault();
         return next == null ? null : "the cluster's groups are still being made";
     }
 

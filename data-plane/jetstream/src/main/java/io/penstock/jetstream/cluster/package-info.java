@@ -1,2 +1,2 @@
-/** The cluster's metadata: which nodes there are, which groups they carry, where each stream lies. */
+/** The controller that keeps groups and replicas as the metadata wants them, and the cluster's reports. */
 package io.penstock.jetstream.cluster;

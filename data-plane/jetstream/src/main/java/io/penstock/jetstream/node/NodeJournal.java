@@ -1,7 +1,7 @@
 package io.penstock.jetstream.node;
 
 import io.penstock.consensus.raft.StoredGroups;
-import io.penstock.jetstream.cluster.NodeMemory;
+import io.penstock.jetstream.cluster.meta.StoredMembership;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StorageListener;
 import io.penstock.storage.StoreFactory.StoredStream;
@@ -117,7 +117,7 @@ public final class NodeJournal {
 
     /** Why the journal cannot be done without, empty when it can. */
     private String reason() {
-        if (!NodeMemory.inCluster(disk, cluster())) {
+        if (!StoredMembership.inCluster(disk, cluster())) {
             return "this node never was in a cluster whose other nodes could have what is in it";
         }
         List<String> alone = alone();
@@ -150,7 +150,7 @@ public final class NodeJournal {
     }
 
     private void forget(Path place) throws IOException {
-        aside.move(cluster().resolve(NodeMemory.INCARNATION), place);
+        aside.move(cluster().resolve(StoredMembership.INCARNATION), place);
         groups().forget();
     }
 

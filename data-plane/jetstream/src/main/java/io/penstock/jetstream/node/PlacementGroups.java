@@ -5,7 +5,7 @@ import io.penstock.consensus.Checkpointer;
 import io.penstock.consensus.RaftEngine;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.jetstream.assignment.GroupAssignment;
-import io.penstock.jetstream.cluster.GroupHosting;
+import io.penstock.jetstream.cluster.hosting.GroupHosting;
 import io.penstock.jetstream.group.CheckpointParts;
 import io.penstock.jetstream.group.DiskSpace;
 import io.penstock.jetstream.host.GroupHost;

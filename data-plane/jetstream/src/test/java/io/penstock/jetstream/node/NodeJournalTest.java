@@ -12,7 +12,7 @@ import io.penstock.consensus.link.TcpPeerLinks;
 import io.penstock.consensus.raft.RaftNode;
 import io.penstock.consensus.raft.RaftOptions;
 import io.penstock.consensus.raft.StoredGroups;
-import io.penstock.jetstream.cluster.TestingMemory;
+import io.penstock.jetstream.cluster.meta.TestingMemory;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StorageMetrics;
 import io.penstock.storage.disk.TestingDisk;

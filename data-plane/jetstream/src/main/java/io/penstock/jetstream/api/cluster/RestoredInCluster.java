@@ -5,9 +5,9 @@ import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.backup.RestoreEnd;
 import io.penstock.jetstream.backup.RestoreTarget;
-import io.penstock.jetstream.cluster.MetaMachine;
-import io.penstock.jetstream.cluster.MetaRecord;
-import io.penstock.jetstream.cluster.StreamGroups;
+import io.penstock.jetstream.cluster.meta.MetaMachine;
+import io.penstock.jetstream.cluster.meta.MetaRecord;
+import io.penstock.jetstream.cluster.placement.GroupPlacer;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.state.StreamMachine;
@@ -29,7 +29,7 @@ final class RestoredInCluster implements RestoreTarget {
 
     private final GroupHost host;
     private final MetaMachine machine;
-    private final StreamGroups placing;
+    private final GroupPlacer placing;
     private final StreamApi api;
     private final StreamLists lists;
     private final HostedAccount account;
@@ -38,7 +38,7 @@ final class RestoredInCluster implements RestoreTarget {
     RestoredInCluster(
             GroupHost host,
             MetaMachine machine,
-            StreamGroups placing,
+            GroupPlacer placing,
             StreamApi api,
             StreamLists lists,
             HostedAccount account,
@@ -71,7 +71,7 @@ final class RestoredInCluster implements RestoreTarget {
             throw JsError.STREAM_NAME_EXIST_RESTORE_FAILED.raise();
         }
         api.overlap(account.name(), config);
-        new Usages(machine.state()).check(account, config, null);
+        new AccountUsageView(machine.state()).check(account, config, null);
         Resources.checkRestore(account, config, bytes);
         placing.find(config);
     }
@@ -90,7 +90,7 @@ final class RestoredInCluster implements RestoreTarget {
     }
 
     private void takeIn(Outcome outcome) {
-        String solo = StreamGroups.solo(host.options().serverName());
+        String solo = GroupPlacer.solo(host.options().serverName());
         byte[] local = JetStreamJson.write(localConfig());
         MetaRecord record = new MetaRecord.StreamSet(account.name(), config.name(), 0, local, solo, null);
         machine.propose(List.of(record), new MetaMachine.Outcome() {
@@ -119,7 +119,7 @@ final class RestoredInCluster implements RestoreTarget {
         List<MetaRecord> records;
         String group;
         try {
-            StreamGroups.Found found = placing.find(config);
+            GroupPlacer.Found found = placing.find(config);
             group = config.numReplicas() == 1 && placing.mayStay(solo, config) ? solo : found.group();
             records = group.equals(solo)
                     ? List.of(new MetaRecord.StreamSet(

@@ -12,16 +12,16 @@ import io.penstock.jetstream.api.request.RequestBodies;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.backup.RestoreTarget;
-import io.penstock.jetstream.cluster.GroupEntry;
-import io.penstock.jetstream.cluster.GroupHosting;
-import io.penstock.jetstream.cluster.MetaMachine;
-import io.penstock.jetstream.cluster.MetaRecord;
-import io.penstock.jetstream.cluster.Newcomers;
-import io.penstock.jetstream.cluster.Nodes;
-import io.penstock.jetstream.cluster.Peers;
-import io.penstock.jetstream.cluster.Standing;
-import io.penstock.jetstream.cluster.StatusBoard;
-import io.penstock.jetstream.cluster.StreamGroups;
+import io.penstock.jetstream.cluster.hosting.GroupHosting;
+import io.penstock.jetstream.cluster.membership.JoiningNodes;
+import io.penstock.jetstream.cluster.membership.MembershipStatus;
+import io.penstock.jetstream.cluster.membership.StatusExchange;
+import io.penstock.jetstream.cluster.meta.GroupEntry;
+import io.penstock.jetstream.cluster.meta.MetaMachine;
+import io.penstock.jetstream.cluster.meta.MetaRecord;
+import io.penstock.jetstream.cluster.placement.GroupPlacer;
+import io.penstock.jetstream.cluster.placement.PlacementCandidates;
+import io.penstock.jetstream.cluster.rpc.PeerRpc;
 import io.penstock.jetstream.config.StreamConfigRules;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.GroupHost;
@@ -60,10 +60,10 @@ public final class StreamApi {
     private final MetaMachine machine;
     private final GroupHosting groups;
     private final StreamLists lists;
-    private final Standing standing;
-    private final Nodes nodes;
-    private final StreamGroups placing;
-    private final Newcomers newcomers;
+    private final MembershipStatus standing;
+    private final PlacementCandidates nodes;
+    private final GroupPlacer placing;
+    private final JoiningNodes newcomers;
 
     /** Changes of an account's streams that wait for the one before them. */
     private final Map<String, ArrayDeque<Runnable>> waiting = new HashMap<>();
@@ -75,11 +75,11 @@ public final class StreamApi {
             GroupHost host,
             MetaMachine machine,
             GroupHosting groups,
-            StatusBoard board,
-            Standing standing,
-            Peers peers,
-            Nodes nodes,
-            StreamGroups placing) {
+            StatusExchange board,
+            MembershipStatus standing,
+            PeerRpc peers,
+            PlacementCandidates nodes,
+            GroupPlacer placing) {
         this.host = host;
         this.machine = machine;
         this.groups = groups;
@@ -87,8 +87,8 @@ public final class StreamApi {
         this.standing = standing;
         this.nodes = nodes;
         this.placing = placing;
-        this.newcomers =
-                new Newcomers(machine, board, peers, host.loop(), host.options().serverName());
+        this.newcomers = new JoiningNodes(
+                machine, board, peers, host.loop(), host.options().serverName());
     }
 
     public boolean handle(ApiCall call, String[] tokens) throws InvalidJsonException {
@@ -252,7 +252,7 @@ public final class StreamApi {
     }
 
     private boolean offline(StreamAssignment stream) {
-        String solo = StreamGroups.soloNode(stream.group());
+        String solo = GroupPlacer.soloNode(stream.group());
         if (solo != null) {
             return !nodes.online(solo);
         }
@@ -356,7 +356,7 @@ public final class StreamApi {
 
     StreamConfigRules rules(HostedAccount account, StreamConfig config, boolean pedantic) {
         return new StreamConfigRules(
-                host.options(), Usages.limits(account, Math.max(1, config.numReplicas())), pedantic);
+                host.options(), AccountUsageView.limits(account, Math.max(1, config.numReplicas())), pedantic);
     }
 
     private static StreamAssignment.Request request(ApiCall call, boolean create) {
@@ -388,8 +388,8 @@ public final class StreamApi {
                 group = existing.group();
             } else {
                 overlap(account.name(), config);
-                new Usages(machine.state()).check(account, config, null);
-                StreamGroups.Found found = placing.find(
+                new AccountUsageView(machine.state()).check(account, config, null);
+                GroupPlacer.Found found = placing.find(
                         account.isMetering() ? config.toBuilder().maxBytes(-1).build() : config);
                 group = found.group();
                 if (found.made() != null) {
@@ -447,7 +447,7 @@ public final class StreamApi {
             StreamConfig wanted = AccountPolicy.update(call, before, asked.config());
             StreamConfig config = rules(account, wanted, asked.pedantic()).checkUpdate(before, wanted);
             overlap(account.name(), config);
-            new Usages(machine.state()).check(account, config, before);
+            new AccountUsageView(machine.state()).check(account, config, before);
             if (account.machine(name) != null) {
                 ConsumerLimitChanges.check(account.machine(name), config);
             }
@@ -501,12 +501,12 @@ public final class StreamApi {
     }
 
     /** The records that send a stream to another group, or let it stay after all. */
-    public static List<MetaRecord> moving(StreamAssignment stream, StreamConfig config, StreamGroups.Found found) {
+    public static List<MetaRecord> moving(StreamAssignment stream, StreamConfig config, GroupPlacer.Found found) {
         return changing(stream, config, found, null);
     }
 
     private static List<MetaRecord> changing(
-            StreamAssignment stream, StreamConfig config, StreamGroups.Found found, StreamAssignment.Request request) {
+            StreamAssignment stream, StreamConfig config, GroupPlacer.Found found, StreamAssignment.Request request) {
         MetaRecord change = new MetaRecord.StreamChanged(
                 stream.account(),
                 stream.stream(),
@@ -530,7 +530,7 @@ public final class StreamApi {
             if (!now.target().isEmpty()) {
                 throw JsError.STREAM_MOVE_IN_PROGRESS.raise();
             }
-            StreamGroups.Found found;
+            GroupPlacer.Found found;
             try {
                 found = placing.elsewhere(now, now.config(), peer);
             } catch (JsException e) {
@@ -548,7 +548,7 @@ public final class StreamApi {
             }
             propose(
                     call,
-                    moving(stream, stream.config(), StreamGroups.Found.STAYS),
+                    moving(stream, stream.config(), GroupPlacer.Found.STAYS),
                     () -> Responder.success(call, CANCEL_TYPE),
                     () -> cancelMove(call, name));
         });

@@ -8,13 +8,13 @@ import io.penstock.jetstream.api.request.RequestBodies;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.request.Views;
 import io.penstock.jetstream.assignment.StreamAssignment;
-import io.penstock.jetstream.cluster.GroupEntry;
-import io.penstock.jetstream.cluster.GroupUsage;
-import io.penstock.jetstream.cluster.MetaMachine;
-import io.penstock.jetstream.cluster.Nodes;
-import io.penstock.jetstream.cluster.Peers;
-import io.penstock.jetstream.cluster.StatusBoard;
-import io.penstock.jetstream.cluster.StreamGroups;
+import io.penstock.jetstream.cluster.hosting.GroupUsage;
+import io.penstock.jetstream.cluster.membership.StatusExchange;
+import io.penstock.jetstream.cluster.meta.GroupEntry;
+import io.penstock.jetstream.cluster.meta.MetaMachine;
+import io.penstock.jetstream.cluster.placement.GroupPlacer;
+import io.penstock.jetstream.cluster.placement.PlacementCandidates;
+import io.penstock.jetstream.cluster.rpc.PeerRpc;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedAccount;
@@ -39,11 +39,11 @@ final class StreamLists {
 
     private final GroupHost host;
     private final MetaMachine machine;
-    private final StatusBoard board;
-    private final Peers peers;
-    private final Nodes nodes;
+    private final StatusExchange board;
+    private final PeerRpc peers;
+    private final PlacementCandidates nodes;
 
-    StreamLists(GroupHost host, MetaMachine machine, StatusBoard board, Peers peers, Nodes nodes) {
+    StreamLists(GroupHost host, MetaMachine machine, StatusExchange board, PeerRpc peers, PlacementCandidates nodes) {
         this.host = host;
         this.machine = machine;
         this.board = board;
@@ -55,14 +55,15 @@ final class StreamLists {
     void info(ApiCall call) {
         HostedAccount account = call.account();
         peers.askAll(
-                Peers.question("status?"),
+                PeerRpc.question("status?"),
                 Duration.ofMillis(500),
                 (peer, answer) -> board.take(peer, (ObjectNode) answer),
                 () -> {
                     if (account.limits() != null) {
                         GroupUsage usage = board.usage();
                         usage.take(usage.measure());
-                        ObjectNode shown = new Usages(machine.state()).show(account, usage.of(account.name()));
+                        ObjectNode shown =
+                                new AccountUsageView(machine.state()).show(account, usage.of(account.name()));
                         Responder.ok(call, "account_info_response", shown);
                         host.soon();
                     }
@@ -135,7 +136,7 @@ final class StreamLists {
 
     /** A stream as the metadata has it: no state and no leader, and which of its nodes can be reached from here. */
     private ObjectNode withoutLeader(StreamAssignment stream) {
-        String solo = StreamGroups.soloNode(stream.group());
+        String solo = GroupPlacer.soloNode(stream.group());
         GroupEntry group = machine.state().group(stream.group());
         List<String> members = solo != null ? List.of(solo) : group == null ? List.of() : group.target();
         List<PeerInfo> replicas = members.stream()
@@ -162,7 +163,7 @@ final class StreamLists {
             answer.accept(found);
             return;
         }
-        ObjectNode question = Peers.question("infos").put("account", account);
+        ObjectNode question = PeerRpc.question("infos").put("account", account);
         ArrayNode names = question.putArray("streams");
         wanted.stream().filter(n -> !found.containsKey(n)).forEach(names::add);
         peers.askAll(

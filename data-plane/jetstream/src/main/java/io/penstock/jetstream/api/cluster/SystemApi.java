@@ -9,13 +9,13 @@ import io.penstock.jetstream.account.Advisories;
 import io.penstock.jetstream.api.request.ClusterViews;
 import io.penstock.jetstream.api.request.RequestBodies;
 import io.penstock.jetstream.assignment.StreamAssignment;
-import io.penstock.jetstream.cluster.ClusterSettings;
-import io.penstock.jetstream.cluster.MetaMachine;
-import io.penstock.jetstream.cluster.MetaRecord;
-import io.penstock.jetstream.cluster.MetaState;
-import io.penstock.jetstream.cluster.NodeEntry;
-import io.penstock.jetstream.cluster.Standing;
-import io.penstock.jetstream.cluster.StreamGroups;
+import io.penstock.jetstream.cluster.membership.ClusterSettings;
+import io.penstock.jetstream.cluster.membership.MembershipStatus;
+import io.penstock.jetstream.cluster.meta.MetaMachine;
+import io.penstock.jetstream.cluster.meta.MetaRecord;
+import io.penstock.jetstream.cluster.meta.MetaState;
+import io.penstock.jetstream.cluster.meta.NodeEntry;
+import io.penstock.jetstream.cluster.placement.GroupPlacer;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.state.Headers;
 import io.penstock.protocol.Subjects;
@@ -37,9 +37,9 @@ public final class SystemApi {
 
     private final GroupHost host;
     private final MetaMachine machine;
-    private final StreamGroups placing;
+    private final GroupPlacer placing;
     private final ClusterSettings settings;
-    private final Standing standing;
+    private final MembershipStatus standing;
     private final List<InternalSubscription> subscriptions = new ArrayList<>();
 
     /** The system account's client; null until it is there. */
@@ -49,7 +49,11 @@ public final class SystemApi {
     private record Call(InternalClient client, String subject, String reply, byte[] body) {}
 
     public SystemApi(
-            GroupHost host, MetaMachine machine, StreamGroups placing, ClusterSettings settings, Standing standing) {
+            GroupHost host,
+            MetaMachine machine,
+            GroupPlacer placing,
+            ClusterSettings settings,
+            MembershipStatus standing) {
         this.standing = standing;
         this.host = host;
         this.machine = machine;
@@ -288,7 +292,7 @@ public final class SystemApi {
                     .placement(new Placement(asked.cluster(), asked.tags(), ""))
                     .build();
         }
-        StreamGroups.Found found = placing.elsewhere(stream, config, from);
+        GroupPlacer.Found found = placing.elsewhere(stream, config, from);
         if (found.group().equals(stream.group())) {
             throw JsError.CLUSTER_NO_PEERS.raise("the stream is there already");
         }
@@ -300,7 +304,7 @@ public final class SystemApi {
         if (stream.target().isEmpty()) {
             throw JsError.STREAM_RECONFIGURE_NOT_IN_PROGRESS.raise();
         }
-        propose(call, type, StreamApi.moving(stream, stream.config(), StreamGroups.Found.STAYS), "success", () -> {});
+        propose(call, type, StreamApi.moving(stream, stream.config(), GroupPlacer.Found.STAYS), "success", () -> {});
     }
 
     // --- answers --------------------------------------------------------------------------------------------------

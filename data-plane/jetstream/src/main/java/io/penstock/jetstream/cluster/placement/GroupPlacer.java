@@ -1,0 +1,293 @@
+package io.penstock.jetstream.cluster.placement;
+
+import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.cluster.meta.GroupEntry;
+import io.penstock.jetstream.cluster.meta.MetaMachine;
+import io.penstock.jetstream.cluster.meta.MetaRecord;
+import io.penstock.jetstream.host.GroupHost;
+import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.JsException;
+import io.penstock.protocol.jetstream.StorageType;
+import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds the group of a stream, or makes up one. */
+public final class GroupPlacer {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupPlacer.class);
+    private static final String DIGITS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
+    private static final int DEFAULT_REPLICAS = 3;
+
+    private final MetaMachine machine;
+    private final PlacementCandidates nodes;
+    private final Random random;
+
+    /** Where a stream goes; {@code made} is a group that must be set first, or null. */
+    public record Found(String group, MetaRecord.GroupSet made) {
+        public static final Found STAYS = new Found("", null);
+    }
+
+    public GroupPlacer(MetaMachine machine, PlacementCandidates nodes, Random random) {
+        this.machine = machine;
+        this.nodes = nodes;
+        this.random = random;
+    }
+
+    /** The group of streams that only one node has. */
+    public static String solo(String node) {
+        return GroupHost.SOLO + ":" + node;
+    }
+
+    /** The node of such a group, null for another group. */
+    public static String soloNode(String group) {
+        return group.startsWith(GroupHost.SOLO + ":") ? group.substring(GroupHost.SOLO.length() + 1) : null;
+    }
+
+    /**
+     * Where a new stream goes: to nodes that are online, or else to nodes of which a majority is.
+     *
+     * @throws JsException 10005 when no nodes will do, with the reasons
+     */
+    public Found find(StreamConfig config) {
+        return find(config, candidates(config, ""), wanted(config).orMajority());
+    }
+
+    /**
+     * Where a stream goes that is sent away. All nodes there are online: no replica that works is given up for one that
+     * does not.
+     *
+     * @param without node that is not to have a replica; empty for none
+     * @throws JsException 10005 when no nodes will do, with the reasons
+     */
+    public Found elsewhere(StreamAssignment stream, StreamConfig config, String without) {
+        List<Placement.Candidate> candidates = candidates(config, stream.group()).stream()
+                .filter(c -> !c.name().equals(without))
+                .toList();
+        return find(config, candidates, wanted(config));
+    }
+
+    /** @param group where the stream is now, empty for a new one: to its nodes it is no further asset */
+    private List<Placement.Candidate> candidates(StreamConfig config, String group) {
+        GroupEntry present = machine.state().group(group);
+        return nodes.candidates(config.storage() == StorageType.MEMORY && config.numReplicas() == 1).stream()
+                .map(c -> present != null && present.target().contains(c.name()) ? c.withHaAssets(0) : c)
+                .toList();
+    }
+
+    private Placement.Wanted wanted(StreamConfig config) {
+        String cluster = config.placement() == null ? "" : config.placement().cluster();
+        return nodes.wanted(config.numReplicas(), cluster, tags(config), config.maxBytes(), List.of());
+    }
+
+    static List<String> tags(StreamConfig config) {
+        return config.placement() == null ? List.of() : config.placement().tags();
+    }
+
+    private Found find(StreamConfig config, List<Placement.Candidate> candidates, Placement.Wanted wanted) {
+        Placement.Choice choice = Placement.choose(candidates, wanted);
+        if (!choice.found()) {
+            if (candidates.stream().anyMatch(node -> wanted.maxBytes() > node.free())) {
+                logNoRoom(config, candidates);
+            }
+            throw JsError.CLUSTER_NO_PEERS.raise(choice.problem());
+        }
+        if (config.numReplicas() == 1) {
+            return new Found(solo(choice.nodes().getFirst()), null);
+        }
+        Set<String> eligible = Placement.eligible(candidates, wanted);
+        Set<String> offline = candidates.stream()
+                .filter(c -> !c.online())
+                .map(Placement.Candidate::name)
+                .collect(Collectors.toSet());
+        // The choice has as few nodes that are offline as can be.
+        long fewest = choice.nodes().stream().filter(offline::contains).count();
+        GroupEntry best = machine.state().groups().values().stream()
+                .filter(g -> serves(g, config.numReplicas(), eligible)
+                        && g.target().stream().filter(offline::contains).count() <= fewest)
+                .min(Comparator.comparingInt((GroupEntry g) -> machine.state().streamsIn(g.name()))
+                        .thenComparing(GroupEntry::name))
+                .orElse(null);
+        if (best != null) {
+            return new Found(best.name(), null);
+        }
+        MetaRecord.GroupSet made = make(
+                config.numReplicas(),
+                choice.nodes(),
+                fewest == 0 ? "" : choice.nodes().getFirst());
+        return new Found(made.name(), made);
+    }
+
+    private static boolean serves(GroupEntry group, int replicas, Set<String> eligible) {
+        return group.replicas() == replicas
+                && group.target().size() == replicas
+                && eligible.containsAll(group.target());
+    }
+
+    /**
+     * Where a stream goes under a new configuration. As in nats-server, one that is being scaled may be scaled again, and
+     * a move goes with no other move or scaling.
+     *
+     * @throws JsException 10123, 10124 or 10226 for what does not go together; 10005 when no nodes will do; 10047 or
+     *     10028 when its nodes have no room for a higher {@code max_bytes}
+     */
+    public Found target(StreamAssignment stream, StreamConfig config) {
+        StreamConfig before = machine.state().desired(stream);
+        boolean scales = config.numReplicas() != before.numReplicas();
+        boolean moves = !Objects.equals(config.placement(), before.placement());
+        if (!stream.target().isEmpty()) {
+            if (!scales && !moves) {
+                checkRoom(stream.target(), before, config);
+                return new Found(stream.target(), null);
+            }
+            if (before.numReplicas() == stream.config().numReplicas()) {
+                throw JsError.STREAM_MOVE_IN_PROGRESS.raise();
+            }
+            if (moves) {
+                throw JsError.STREAM_RECONFIGURE_IN_PROGRESS.raise();
+            }
+        }
+        if (mayStay(stream.group(), config)) {
+            checkRoom(stream.group(), before, config);
+            return Found.STAYS;
+        }
+        if (scales && moves) {
+            throw JsError.STREAM_MOVE_AND_SCALE.raise();
+        }
+        Found found =
+                find(config, candidates(config, stream.group()), wanted(config).orMajority());
+        return found.group().equals(stream.group()) ? Found.STAYS : found;
+    }
+
+    /** More may be reserved than limits of today allow: what asks for no more is let through. */
+    private void checkRoom(String group, StreamConfig before, StreamConfig config) {
+        long added = config.maxBytes() - Math.max(0, before.maxBytes());
+        boolean memory = config.storage() == StorageType.MEMORY && soloNode(group) != null;
+        if (added > 0 && !nodes.canReserve(group, memory, added)) {
+            logNoRoom(config, nodes.candidates(memory));
+            throw (memory ? JsError.MEMORY_RESOURCES_EXCEEDED : JsError.STORAGE_RESOURCES_EXCEEDED).raise();
+        }
+    }
+
+    /** The figures are for the operator: a refusal must not tell a tenant how much room the cluster has. */
+    private static void logNoRoom(StreamConfig config, List<Placement.Candidate> candidates) {
+        LOG.warn(
+                "no room for max_bytes {} of stream {} with {} replicas; free bytes: {}",
+                config.maxBytes(),
+                config.name(),
+                config.numReplicas(),
+                candidates.stream().map(node -> node.name() + " " + node.free()).collect(Collectors.joining(", ")));
+    }
+
+    /** Whether a stream may stay in its group under another configuration. */
+    public boolean mayStay(String group, StreamConfig config) {
+        String cluster = config.placement() == null ? "" : config.placement().cluster();
+        List<Placement.Candidate> candidates = nodes.candidates(false).stream()
+                .map(c -> new Placement.Candidate(
+                        c.name(), c.cluster(), c.tags(), true, false, c.zone(), c.free(), c.capacity(), 0, 0))
+                .toList();
+        Set<String> eligible =
+                Placement.eligible(candidates, nodes.wanted(config.numReplicas(), cluster, tags(config), 0, List.of()));
+        String node = soloNode(group);
+        if (node != null) {
+            return config.numReplicas() == 1 && eligible.contains(node);
+        }
+        GroupEntry entry = machine.state().group(group);
+        return entry != null && entry.replicas() == config.numReplicas() && eligible.containsAll(entry.target());
+    }
+
+    private MetaRecord.GroupSet make(int replicas, List<String> members, String first) {
+        List<List<String>> others = machine.state().groups().values().stream()
+                .map(GroupEntry::ranked)
+                .toList();
+        List<String> target = members.stream().sorted().toList();
+        List<String> ranked = new ArrayList<>(LeaderBalancer.rank(target, others));
+        if (ranked.remove(first)) {
+            ranked.addFirst(first);
+        }
+        return new MetaRecord.GroupSet(name(replicas), replicas, target, ranked);
+    }
+
+    private String name(int replicas) {
+        StringBuilder name = new StringBuilder("S-R" + replicas + "F-");
+        for (int i = 0; i < 8; i++) {
+            name.append(DIGITS.charAt(random.nextInt(DIGITS.length())));
+        }
+        return name.toString();
+    }
+
+    /** The next group every cluster should have: one for each node to lead; null when all are there. */
+    public MetaRecord.GroupSet missingDefault() {
+        List<Placement.Candidate> candidates =
+                nodes.candidates(false).stream().map(this::byGroups).toList();
+        if (candidates.size() < DEFAULT_REPLICAS) {
+            return null;
+        }
+        for (Placement.Candidate node : candidates) {
+            boolean leads = machine.state().groups().values().stream()
+                    .anyMatch(g -> g.replicas() == DEFAULT_REPLICAS
+                            && !g.ranked().isEmpty()
+                            && g.ranked().getFirst().equals(node.name()));
+            if (!leads && node.online() && !node.draining()) {
+                Placement.Choice choice = Placement.choose(candidates, nodes.even(DEFAULT_REPLICAS, node.name()));
+                if (choice.found() && choice.nodes().contains(node.name())) {
+                    return make(DEFAULT_REPLICAS, choice.nodes(), node.name());
+                }
+            }
+        }
+        return null;
+    }
+
+    /**
+     * A group's target without a node that leaves, with another in its place where there is one; or filled up where
+     * replicas are missing.
+     *
+     * @param leaving node that is not to be in it; empty for none
+     */
+    public MetaRecord.GroupSet retarget(GroupEntry group, String leaving) {
+        List<String> staying =
+                group.target().stream().filter(n -> !n.equals(leaving)).toList();
+        Set<String> tags = new TreeSet<>();
+        for (StreamAssignment stream : machine.state().inGroup(group.name())) {
+            // One on its way here asks for what it is to have.
+            boolean comes = stream.target().equals(group.name());
+            tags.addAll(tags(comes ? machine.state().desired(stream) : stream.config()));
+        }
+        List<Placement.Candidate> candidates = nodes.candidates(false).stream()
+                .filter(c -> !c.name().equals(leaving))
+                .map(c -> staying.contains(c.name()) ? always(c) : c)
+                .toList();
+        Placement.Choice choice =
+                Placement.choose(candidates, nodes.wanted(group.replicas(), "", List.copyOf(tags), 0, staying));
+        List<String> target = new ArrayList<>(staying);
+        if (choice.found() && choice.nodes().containsAll(staying)) {
+            target = new ArrayList<>(choice.nodes());
+        }
+        target.sort(Comparator.naturalOrder());
+        List<String> ranked = new ArrayList<>(group.ranked());
+        ranked.retainAll(target);
+        target.stream().filter(n -> !ranked.contains(n)).forEach(ranked::add);
+        return new MetaRecord.GroupSet(group.name(), group.replicas(), target, ranked);
+    }
+
+    /** Groups weigh, not what is in them yet: they are made before any stream. */
+    private Placement.Candidate byGroups(Placement.Candidate c) {
+        int groups = (int) machine.state().groups().values().stream()
+                .filter(g -> g.target().contains(c.name()))
+                .count();
+        return c.withHaAssets(groups);
+    }
+
+    /** Whoever has a replica keeps it, whatever it looks like now. */
+    private static Placement.Candidate always(Placement.Candidate c) {
+        return new Placement.Candidate(
+                c.name(), c.cluster(), c.tags(), true, false, c.zone(), Long.MAX_VALUE / 4, c.capacity(), 0, 0);
+    }
+}

@@ -1,0 +1,158 @@
+package io.penstock.jetstream.cluster.placement;
+
+import io.penstock.jetstream.api.cluster.StreamApi;
+import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.cluster.meta.GroupEntry;
+import io.penstock.jetstream.cluster.meta.MetaMachine;
+import io.penstock.jetstream.cluster.meta.MetaRecord;
+import io.penstock.jetstream.cluster.meta.MetaState;
+import io.penstock.jetstream.cluster.meta.NodeEntry;
+import io.penstock.protocol.jetstream.JsException;
+import io.penstock.protocol.jetstream.StorageType;
+import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends streams away from where they cannot be whole: a draining node that alone has them, or a group that finds no node
+ * for all its streams together. A stream with nowhere to go holds up no other, and the log says why it waits. Owned by the
+ * loop of the metadata's leader.
+ */
+public final class Relocations {
+    private static final Logger LOG = LoggerFactory.getLogger(Relocations.class);
+
+    /** So many streams are named for each reason; the rest are counted. */
+    private static final int NAMED = 5;
+
+    /** What the place of a stream depends on: thousands of streams have a few of these. */
+    private record Needs(
+            int replicas, StorageType storage, long maxBytes, io.penstock.protocol.jetstream.Placement placement) {}
+
+    private final MetaMachine machine;
+    private final GroupPlacer placing;
+
+    /** What the log was last told, by group. */
+    private final Map<String, String> waiting = new TreeMap<>();
+
+    public Relocations(MetaMachine machine, GroupPlacer placing) {
+        this.machine = machine;
+        this.placing = placing;
+    }
+
+    /** The records that send the next stream on its way, empty for none. To be asked once no group can take another node. */
+    public List<MetaRecord> next() {
+        Map<String, String> troubles = troubles();
+        waiting.keySet().retainAll(troubles.keySet());
+        for (var trouble : troubles.entrySet()) {
+            Search search = new Search();
+            List<MetaRecord> move = search.in(trouble.getKey());
+            if (!move.isEmpty()) {
+                return move;
+            }
+            report(trouble.getKey(), trouble.getValue(), search.stuck);
+        }
+        return List.of();
+    }
+
+    public List<String> waiting() {
+        return List.copyOf(waiting.values());
+    }
+
+    /** What is wrong, by group. */
+    private Map<String, String> troubles() {
+        MetaState state = machine.state();
+        Map<String, String> troubles = new TreeMap<>();
+        for (NodeEntry node : state.nodes().values()) {
+            if (node.state() == NodeEntry.State.DRAINING) {
+                troubles.put(GroupPlacer.solo(node.name()), node.name() + " is being evacuated");
+                state.groups().values().stream()
+                        .filter(group -> group.target().contains(node.name()))
+                        .forEach(group -> troubles.put(
+                                group.name(),
+                                "group %s cannot do without %s, which is being evacuated"
+                                        .formatted(group.name(), node.name())));
+            }
+        }
+        for (GroupEntry group : state.groups().values()) {
+            if (group.target().size() < group.replicas()) {
+                troubles.put(
+                        group.name(),
+                        "group %s has %d of %d replicas"
+                                .formatted(group.name(), group.target().size(), group.replicas()));
+            }
+        }
+        return troubles;
+    }
+
+    /** One look through the streams of a group. */
+    private final class Search {
+        private final Map<Needs, String> refused = new HashMap<>();
+
+        /** Streams with nowhere to go, by the reason. */
+        private final Map<String, List<StreamAssignment>> stuck = new TreeMap<>();
+
+        /** Streams with tags go first: without them the group may take a node, and nothing else need be copied. */
+        List<MetaRecord> in(String group) {
+            Map<Boolean, List<StreamAssignment>> byTags = machine.state().inGroup(group).stream()
+                    .filter(stream -> stream.group().equals(group))
+                    .collect(Collectors.partitioningBy(
+                            stream -> !GroupPlacer.tags(stream.config()).isEmpty()));
+            List<MetaRecord> move = first(byTags.get(true));
+            boolean taggedLeave = stuck.isEmpty() && !byTags.get(true).isEmpty() && GroupPlacer.soloNode(group) == null;
+            return !move.isEmpty() || taggedLeave ? move : first(byTags.get(false));
+        }
+
+        private List<MetaRecord> first(Collection<StreamAssignment> streams) {
+            for (StreamAssignment stream : streams) {
+                if (!stream.target().isEmpty()) {
+                    continue;
+                }
+                StreamConfig config = stream.config();
+                Needs needs = new Needs(config.numReplicas(), config.storage(), config.maxBytes(), config.placement());
+                if (!refused.containsKey(needs)) {
+                    try {
+                        GroupPlacer.Found found = placing.elsewhere(stream, config, "");
+                        LOG.info("stream {} goes from {} to {}", name(stream), stream.group(), found.group());
+                        return StreamApi.moving(stream, config, found);
+                    } catch (JsException e) {
+                        refused.put(needs, e.error().description());
+                    }
+                }
+                stuck.computeIfAbsent(refused.get(needs), reason -> new ArrayList<>())
+                        .add(stream);
+            }
+            return List.of();
+        }
+    }
+
+    private void report(String group, String trouble, Map<String, List<StreamAssignment>> stuck) {
+        if (stuck.isEmpty()) {
+            waiting.remove(group);
+            return;
+        }
+        StringBuilder text = new StringBuilder(trouble).append(", and streams wait for a node that will do");
+        stuck.forEach((reason, streams) -> {
+            text.append("; ");
+            text.append(streams.stream().limit(NAMED).map(Relocations::name).collect(Collectors.joining(", ")));
+            if (streams.size() > NAMED) {
+                text.append(" and ").append(streams.size() - NAMED).append(" more");
+            }
+            text.append(": ").append(reason);
+        });
+        String line = text.toString();
+        if (!line.equals(waiting.put(group, line))) {
+            LOG.warn("{}. Add such a node, or change what the streams ask for", line);
+        }
+    }
+
+    private static String name(StreamAssignment stream) {
+        return stream.account() + " > " + stream.stream();
+    }
+}

@@ -1,0 +1,2 @@
+/** Chooses nodes for groups, groups for streams, and leaders and voters. */
+package io.penstock.jetstream.cluster.placement;
