@@ -552,6 +552,11 @@ public final class StreamMachine implements Checkpointed {
         return replicated || !consumer.config().memStorage() || config.retention() != RetentionPolicy.LIMITS;
     }
 
+    /** Estimated heap that the stream holds. Constant time; differs between replicas. */
+    public long memoryBytes() {
+        return store.memoryBytes() + 600L * consumers.all().size();
+    }
+
     /** A number that two equal states share: state, messages and consumers. */
     public long stateHash() {
         return StateHash.of(encode(), store);
