@@ -1,122 +1,99 @@
 package io.penstock.server.json;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonFactoryBuilder;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.PrettyPrinter;
+import com.fasterxml.jackson.core.SerializableString;
+import com.fasterxml.jackson.core.io.CharacterEscapes;
+import com.fasterxml.jackson.core.io.SerializedString;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.core.util.DefaultIndenter;
+import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
+import com.fasterxml.jackson.core.util.Separators;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.HexFormat;
-import java.util.Iterator;
-import java.util.Map;
+import java.io.IOException;
+import java.io.Serial;
+import java.io.StringWriter;
+import java.io.UncheckedIOException;
 
-/** Writes JSON trees the way readers of the monitoring pages are used to. */
+/** Writes JSON trees as nats-server writes its monitoring pages. It needs no mapper, which would slow the start. */
 public final class Json {
-    private final StringBuilder out = new StringBuilder(1024);
-    /** Spaces of one level, or empty for one line. */
-    private final String indent;
+    private static final JsonFactory FACTORY = new JsonFactoryBuilder()
+            .characterEscapes(new HtmlEscapes())
+            .disable(JsonWriteFeature.WRITE_HEX_UPPER_CASE)
+            .build();
 
-    private int depth;
-
-    private Json(String indent) {
-        this.indent = indent;
-    }
+    private Json() {}
 
     /** On one line, without spaces. */
     public static String compact(JsonNode value) {
-        Json json = new Json("");
-        json.write(value);
-        return json.out.toString();
+        return write(value, null);
     }
 
     /** Over several lines, two spaces a level. */
     public static String pretty(JsonNode value) {
-        Json json = new Json("  ");
-        json.write(value);
-        return json.out.toString();
+        DefaultIndenter indenter = new DefaultIndenter("  ", "\n");
+        Separators separators = Separators.createDefaultInstance()
+                .withObjectFieldValueSpacing(Separators.Spacing.AFTER)
+                .withObjectEmptySeparator("")
+                .withArrayEmptySeparator("");
+        return write(
+                value,
+                new DefaultPrettyPrinter(separators)
+                        .withObjectIndenter(indenter)
+                        .withArrayIndenter(indenter));
     }
 
-    private void write(JsonNode value) {
-        switch (value.getNodeType()) {
-            case OBJECT -> object(value);
-            case ARRAY -> array(value);
-            case NUMBER -> out.append(value.isFloatingPointNumber() ? decimal(value.doubleValue()) : value.asText());
-            case BOOLEAN -> out.append(value.booleanValue());
-            case NULL, MISSING -> out.append("null");
-            default -> quote(value.asText());
-        }
-    }
-
-    private void object(JsonNode object) {
-        if (object.isEmpty()) {
-            out.append("{}");
-            return;
-        }
-        out.append('{');
-        depth++;
-        Iterator<Map.Entry<String, JsonNode>> entries = object.properties().iterator();
-        while (entries.hasNext()) {
-            Map.Entry<String, JsonNode> entry = entries.next();
-            newLine();
-            quote(entry.getKey());
-            out.append(indent.isEmpty() ? ":" : ": ");
-            write(entry.getValue());
-            out.append(entries.hasNext() ? "," : "");
-        }
-        depth--;
-        newLine();
-        out.append('}');
-    }
-
-    private void array(JsonNode array) {
-        if (array.isEmpty()) {
-            out.append("[]");
-            return;
-        }
-        out.append('[');
-        depth++;
-        Iterator<JsonNode> values = array.iterator();
-        while (values.hasNext()) {
-            newLine();
-            write(values.next());
-            out.append(values.hasNext() ? "," : "");
-        }
-        depth--;
-        newLine();
-        out.append(']');
-    }
-
-    private void newLine() {
-        if (!indent.isEmpty()) {
-            out.append('\n').repeat(indent, depth);
-        }
-    }
-
-    /** Whole numbers without a fraction, as readers of these pages expect. */
-    private static String decimal(double number) {
-        if (!Double.isFinite(number)) {
-            return "0";
-        }
-        return number == Math.rint(number) && Math.abs(number) < 1e15
-                ? Long.toString((long) number)
-                : Double.toString(number);
-    }
-
-    private void quote(String text) {
-        out.append('"');
-        for (int i = 0; i < text.length(); i++) {
-            char c = text.charAt(i);
-            switch (c) {
-                case '"' -> out.append("\\\"");
-                case '\\' -> out.append("\\\\");
-                case '\n' -> out.append("\\n");
-                case '\r' -> out.append("\\r");
-                case '\t' -> out.append("\\t");
-                default -> {
-                    boolean escape = c < ' ' || c == '<' || c == '>' || c == '&' || c == '\u2028' || c == '\u2029';
-                    if (escape) {
-                        out.append("\\u").append(HexFormat.of().toHexDigits(c));
-                    } else {
-                        out.append(c);
-                    }
+    private static String write(JsonNode value, PrettyPrinter printer) {
+        StringWriter out = new StringWriter();
+        try (JsonParser tokens = value.traverse();
+                JsonGenerator generator = FACTORY.createGenerator(out).setPrettyPrinter(printer)) {
+            for (JsonToken token = tokens.nextToken(); token != null; token = tokens.nextToken()) {
+                switch (token) {
+                    case VALUE_NUMBER_FLOAT -> writeDecimal(generator, tokens.getDoubleValue());
+                    case NOT_AVAILABLE -> generator.writeNull();
+                    default -> generator.copyCurrentEvent(tokens);
                 }
             }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
-        out.append('"');
+        return out.toString();
+    }
+
+    /** Go writes whole numbers without a fraction, and its readers decode some of them into integers. */
+    private static void writeDecimal(JsonGenerator generator, double number) throws IOException {
+        if (!Double.isFinite(number)) {
+            generator.writeNumber(0);
+        } else if (number == Math.rint(number) && Math.abs(number) < 1e15) {
+            generator.writeNumber((long) number);
+        } else {
+            generator.writeNumber(number);
+        }
+    }
+
+    /** Escapes what would end a script in a web page. */
+    private static final class HtmlEscapes extends CharacterEscapes {
+        @Serial
+        private static final long serialVersionUID = 1L;
+
+        private final int[] codes = standardAsciiEscapesForJSON();
+
+        HtmlEscapes() {
+            "<>&\b\f".chars().forEach(c -> codes[c] = ESCAPE_STANDARD);
+        }
+
+        @Override
+        public int[] getEscapeCodesForAscii() {
+            return codes;
+        }
+
+        @Override
+        public SerializableString getEscapeSequence(int c) {
+            return c == 0x2028 || c == 0x2029 ? new SerializedString("\\u" + Integer.toHexString(c)) : null;
+        }
     }
 }

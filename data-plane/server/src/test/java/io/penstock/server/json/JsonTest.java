@@ -32,6 +32,26 @@ class JsonTest {
     }
 
     @Test
+    void escapesControlCharactersAndLineSeparators() {
+        ObjectNode node = Nodes.object().put("&", "\b\f\t\u001f\u2028\\").put("nan", Double.NaN);
+        node.putNull("null").set("missing", node.path("absent"));
+
+        assertThat(Json.compact(node))
+                .isEqualTo(
+                        "{\"\\u0026\":\"\\u0008\\u000c\\t\\u001f\\u2028\\\\\",\"nan\":0,\"null\":null,\"missing\":null}");
+    }
+
+    @Test
+    void keepsEmptyContainersOnTheirLine() {
+        ObjectNode node = Nodes.object();
+        node.putObject("a");
+        node.putArray("b").addObject();
+        node.putArray("c");
+
+        assertThat(Json.pretty(node)).isEqualTo("{\n  \"a\": {},\n  \"b\": [\n    {}\n  ],\n  \"c\": []\n}");
+    }
+
+    @Test
     void leavesOutWhatIsNotThere() {
         ObjectNode node = Nodes.object();
         Nodes.textIfAny(node, "text", "");
