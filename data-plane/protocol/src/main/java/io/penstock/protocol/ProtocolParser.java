@@ -133,6 +133,25 @@ public final class ProtocolParser {
         }
     }
 
+    /**
+     * Keeps the message that is being reported, for a sink that stops the parser and handles it later.
+     *
+     * @param bytes the array that was passed with the message
+     * @return the array to which the message's offsets refer until the next {@link #parse}
+     */
+    public byte[] keepMessage(byte[] bytes) {
+        if (bytes == message) {
+            return bytes;
+        }
+        int start = tokenStart[0];
+        for (int i = 0; i < tokens; i++) {
+            tokenStart[i] -= start;
+            tokenEnd[i] -= start;
+        }
+        payloadStart -= start;
+        return Arrays.copyOfRange(bytes, start, start + payloadStart + totalLength + 2);
+    }
+
     public int subjectOffset() {
         return tokenStart[0];
     }
