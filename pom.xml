@@ -60,6 +60,7 @@
     <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
     <openhtmltopdf.version>1.1.31</openhtmltopdf.version>
     <picocli.version>4.7.7</picocli.version>
+    <prometheus.version>1.4.3</prometheus.version>
     <protobuf.version>3.25.5</protobuf.version>
     <quarkus.version>3.33.2</quarkus.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -86,6 +87,11 @@
 
   <dependencyManagement>
     <dependencies>
+      <dependency>
+        <groupId>io.penstock</groupId>
+        <artifactId>penstock-protocol</artifactId>
+        <version>${project.version}</version>
+      </dependency>
       <dependency>
         <groupId>io.penstock</groupId>
         <artifactId>penstock-claims</artifactId>

@@ -26,11 +26,6 @@
     <dependencies>
       <dependency>
         <groupId>io.penstock</groupId>
-        <artifactId>penstock-protocol</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.penstock</groupId>
         <artifactId>penstock-storage</artifactId>
         <version>${project.version}</version>
       </dependency>

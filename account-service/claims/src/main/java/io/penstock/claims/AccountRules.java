@@ -1,5 +1,6 @@
 package io.penstock.claims;
 
+import io.penstock.protocol.Subjects;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -57,7 +58,7 @@ final class AccountRules {
             // nats-io/jwt looks at wildcards only when the number of exports is limited.
             Consumer<String> finding = limits.exports() == ClaimLimit.UNLIMITED ? results::mistake : results::error;
             claims.exports().stream()
-                    .filter(export -> SubjectRules.hasWildcards(export.subject()))
+                    .filter(export -> Subjects.hasWildcard(export.subject()))
                     .forEach(export -> finding.accept("the account contains wildcard export '" + export.subject()
                             + "' that is not allowed by the operator"));
         }

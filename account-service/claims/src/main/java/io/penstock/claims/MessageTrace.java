@@ -1,5 +1,6 @@
 package io.penstock.claims;
 
+import io.penstock.protocol.Subjects;
 import java.util.Map;
 
 /**
@@ -22,7 +23,7 @@ public record MessageTrace(String destination, int sampling) {
 
     void validate(ValidationResults results) {
         SubjectRules.validate(destination, results);
-        if (SubjectRules.hasWildcards(destination)) {
+        if (Subjects.hasWildcard(destination)) {
             results.error("the trace destination cannot have wildcards");
         }
         if (sampling < 0 || sampling > 100) {

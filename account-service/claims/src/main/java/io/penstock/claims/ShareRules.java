@@ -1,5 +1,6 @@
 package io.penstock.claims;
 
+import io.penstock.protocol.Subjects;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -94,11 +95,11 @@ final class ShareRules {
             results.error("local_subject replaces to; import '" + share.subject() + "' has both");
         }
         SubjectRules.validate(local, results);
-        if (SubjectRules.endsInFullWildcard(share.subject()) != SubjectRules.endsInFullWildcard(local)) {
+        if (Subjects.endsInFullWildcard(share.subject()) != Subjects.endsInFullWildcard(local)) {
             results.error("both, subject and local_subject, need to end with > or none: '" + local + "'");
         }
-        int references = SubjectRules.tokenWildcards(local);
-        int wildcards = SubjectRules.tokenWildcards(share.subject());
+        int references = Subjects.tokenWildcards(local);
+        int wildcards = Subjects.tokenWildcards(share.subject());
         for (String token : local.split("\\.", -1)) {
             OptionalLong reference = SubjectRules.reference(token);
             if (reference.isPresent()) {
@@ -178,7 +179,7 @@ final class ShareRules {
 
     private static boolean covers(String outer, String inner) {
         return SubjectRules.isContainedIn(inner, outer)
-                && (SubjectRules.endsInFullWildcard(outer) || !SubjectRules.endsInFullWildcard(inner));
+                && (Subjects.endsInFullWildcard(outer) || !Subjects.endsInFullWildcard(inner));
     }
 
     private static void validateExport(Export export, ValidationResults results) {
@@ -205,7 +206,7 @@ final class ShareRules {
                 results.error("sampling of " + what + " must be a percentage or headers");
             }
             SubjectRules.validate(export.latency().results(), results);
-            if (SubjectRules.hasWildcards(export.latency().results())) {
+            if (Subjects.hasWildcard(export.latency().results())) {
                 results.unportable("the latency results subject of " + what + " cannot have wildcards");
             }
         }

@@ -1,8 +1,9 @@
 package io.penstock.claims;
 
+import io.penstock.protocol.Subjects;
 import java.util.OptionalLong;
 
-/** What claims need to know about subjects. */
+/** Where nats-io/jwt judges subjects differently from the broker. */
 final class SubjectRules {
     private SubjectRules() {}
 
@@ -16,38 +17,11 @@ final class SubjectRules {
         }
     }
 
-    static boolean hasWildcards(String subject) {
-        return tokenWildcards(subject) > 0 || endsInFullWildcard(subject);
-    }
-
-    static boolean endsInFullWildcard(String subject) {
-        return subject.equals(">") || subject.endsWith(".>");
-    }
-
-    static int tokenWildcards(String subject) {
-        int count = 0;
-        for (String token : subject.split("\\.", -1)) {
-            if (token.equals("*")) {
-                count++;
-            }
-        }
-        return count;
-    }
-
     /** Containment as nats-io/jwt has it, where a `*` covers any token, even `>`. */
     static boolean isContainedIn(String subject, String outer) {
-        String[] inner = subject.split("\\.", -1);
-        String[] wide = outer.split("\\.", -1);
-        boolean open = endsInFullWildcard(outer);
-        if (open ? inner.length < wide.length : inner.length != wide.length) {
-            return false;
-        }
-        for (int i = 0; i < wide.length - (open ? 1 : 0); i++) {
-            if (!wide[i].equals("*") && !wide[i].equals(inner[i])) {
-                return false;
-            }
-        }
-        return true;
+        String inner =
+                Subjects.endsInFullWildcard(subject) ? subject.substring(0, subject.length() - 1) + "*" : subject;
+        return Subjects.isSubset(inner, outer);
     }
 
     /** The number of a token such as `$1`, which refers to a wildcard; empty for other tokens. */

@@ -74,6 +74,23 @@ public final class Subjects {
         return false;
     }
 
+    /** Whether the last token is {@code >}. */
+    public static boolean endsInFullWildcard(String pattern) {
+        return pattern.equals(">") || pattern.endsWith(".>");
+    }
+
+    /** The number of tokens that are {@code *}. */
+    public static int tokenWildcards(String pattern) {
+        int count = 0;
+        int start = 0;
+        while (start < pattern.length()) {
+            int end = tokenEnd(pattern, start);
+            count += isToken(pattern, start, end, '*') ? 1 : 0;
+            start = end + 1;
+        }
+        return count;
+    }
+
     /** Whether {@code subject}, taken literally, matches {@code pattern}. */
     public static boolean matches(String pattern, String subject) {
         int p = 0;

@@ -1,6 +1,8 @@
 package io.penstock.protocol.jetstream;
 
+import io.penstock.protocol.Durations;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
@@ -17,6 +19,9 @@ public final class GoTime {
 
     /** A century in nanoseconds. A longer wait counts as this one, so that adding it to a clock cannot overflow. */
     public static final long LONGEST_WAIT = 100L * 365 * 86_400 * 1_000_000_000L;
+
+    /** Logs hold TTL headers, so every release must refuse the same ones. */
+    private static final long DURATION_BOUND = 9_223_372_036_800_000_000L;
 
     private static final Instant FIRST = Instant.parse("0000-01-01T00:00:00Z");
     private static final Instant LAST = Instant.parse("9999-12-31T23:59:59.999999999Z");
@@ -111,92 +116,16 @@ public final class GoTime {
      * @throws IllegalArgumentException when it is not one or does not fit
      */
     public static long parseDuration(String text) {
-        int at = 0;
-        boolean negative = false;
-        if (!text.isEmpty() && (text.charAt(0) == '-' || text.charAt(0) == '+')) {
-            negative = text.charAt(0) == '-';
-            at = 1;
+        long nanos = Durations.parse(text).toNanos();
+        if (Math.abs(nanos) >= DURATION_BOUND) {
+            throw new IllegalArgumentException("time: invalid duration \"" + text + "\"");
         }
-        if (text.substring(at).equals("0")) {
-            return 0;
-        }
-        if (at == text.length()) {
-            throw invalid(text);
-        }
-        double total = 0;
-        while (at < text.length()) {
-            int start = at;
-            while (at < text.length() && (Character.isDigit(text.charAt(at)) || text.charAt(at) == '.')) {
-                at++;
-            }
-            int unit = at;
-            while (at < text.length() && !Character.isDigit(text.charAt(at)) && text.charAt(at) != '.') {
-                at++;
-            }
-            try {
-                total += Double.parseDouble(text.substring(start, unit)) * unitNanos(text, text.substring(unit, at));
-            } catch (NumberFormatException e) {
-                throw invalid(text);
-            }
-        }
-        if (total >= 9.2233720368e18) {
-            throw invalid(text);
-        }
-        return (negative ? -1 : 1) * Math.round(total);
-    }
-
-    private static double unitNanos(String whole, String unit) {
-        return switch (unit) {
-            case "ns" -> 1;
-            case "us", "µs", "μs" -> 1e3;
-            case "ms" -> 1e6;
-            case "s" -> 1e9;
-            case "m" -> 60e9;
-            case "h" -> 3600e9;
-            default -> throw invalid(whole);
-        };
-    }
-
-    private static IllegalArgumentException invalid(String text) {
-        return new IllegalArgumentException("time: invalid duration \"" + text + "\"");
+        return nanos;
     }
 
     /** Writes a duration the way {@link #parseDuration} reads it: {@code 1h0m0s}, {@code 1.5s}, {@code 250ms}. */
     public static String formatDuration(long nanos) {
-        if (nanos == 0) {
-            return "0s";
-        }
-        String sign = nanos < 0 ? "-" : "";
-        long n = Math.abs(nanos);
-        if (n < 1_000) {
-            return sign + n + "ns";
-        }
-        if (n < 1_000_000) {
-            return sign + decimal(n, 1_000) + "µs";
-        }
-        if (n < 1_000_000_000L) {
-            return sign + decimal(n, 1_000_000) + "ms";
-        }
-        long minutes = n / 60_000_000_000L;
-        String seconds = decimal(n % 60_000_000_000L, 1_000_000_000L) + "s";
-        if (minutes == 0) {
-            return sign + seconds;
-        }
-        long hours = minutes / 60;
-        return sign + (hours == 0 ? "" : hours + "h") + minutes % 60 + "m" + seconds;
-    }
-
-    private static String decimal(long value, long unit) {
-        long rest = value % unit;
-        if (rest == 0) {
-            return Long.toString(value / unit);
-        }
-        String digits = Long.toString(unit + rest).substring(1);
-        int end = digits.length();
-        while (digits.charAt(end - 1) == '0') {
-            end--;
-        }
-        return value / unit + "." + digits.substring(0, end);
+        return Durations.format(Duration.ofNanos(nanos));
     }
 
     private static StringBuilder pad(StringBuilder out, int value, int width) {

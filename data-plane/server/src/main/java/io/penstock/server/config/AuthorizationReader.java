@@ -1,10 +1,10 @@
 package io.penstock.server.config;
 
+import io.penstock.protocol.Durations;
 import io.penstock.server.config.account.PermissionsReader;
 import io.penstock.server.config.account.UsersReader;
 import io.penstock.server.config.syntax.ConfigException;
 import io.penstock.server.config.syntax.ConfigValue;
-import io.penstock.server.config.syntax.Durations;
 import io.penstock.server.config.value.BlockReader;
 import io.penstock.server.config.value.Problems;
 import io.penstock.server.config.value.Values;

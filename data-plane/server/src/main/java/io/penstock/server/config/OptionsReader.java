@@ -1,11 +1,11 @@
 package io.penstock.server.config;
 
+import io.penstock.protocol.Durations;
 import io.penstock.server.config.account.AccountsReader;
 import io.penstock.server.config.account.MappingsReader;
 import io.penstock.server.config.syntax.ConfigDocument;
 import io.penstock.server.config.syntax.ConfigException;
 import io.penstock.server.config.syntax.ConfigValue;
-import io.penstock.server.config.syntax.Durations;
 import io.penstock.server.config.value.BlockReader;
 import io.penstock.server.config.value.Problems;
 import io.penstock.server.config.value.Values;

@@ -3,7 +3,7 @@ package io.penstock.server.config;
 import io.penstock.broker.auth.AccountConfig;
 import io.penstock.broker.auth.UserConfig;
 import io.penstock.broker.resolver.ResolverConfig;
-import io.penstock.server.config.syntax.Durations;
+import io.penstock.protocol.Durations;
 import io.penstock.server.config.value.Problems;
 import java.time.Duration;
 import java.util.HashSet;

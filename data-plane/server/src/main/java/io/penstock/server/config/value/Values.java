@@ -1,8 +1,8 @@
 package io.penstock.server.config.value;
 
+import io.penstock.protocol.Durations;
 import io.penstock.server.config.syntax.ConfigException;
 import io.penstock.server.config.syntax.ConfigValue;
-import io.penstock.server.config.syntax.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

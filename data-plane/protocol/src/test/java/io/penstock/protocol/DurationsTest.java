@@ -1,9 +1,8 @@
-package io.penstock.server.config;
+package io.penstock.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.penstock.server.config.syntax.Durations;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +39,26 @@ class DurationsTest {
     })
     void writes(Duration duration, String expected) {
         assertThat(Durations.format(duration)).isEqualTo(expected);
+    }
+
+    @Test
+    void readsTheLongestDurationExactly() {
+        Duration longest = Duration.ofNanos(Long.MAX_VALUE);
+
+        assertThat(Durations.parse(Durations.format(longest))).isEqualTo(longest);
+        assertThatThrownBy(() -> Durations.parse("2562047h47m16.854775808s")).hasMessageContaining("invalid duration");
+    }
+
+    @Test
+    void readsDaysOnlyWhenAsked() {
+        assertThat(Durations.parseWithDays("1.5d1h")).isEqualTo(Duration.ofHours(37));
+        assertThatThrownBy(() -> Durations.parse("1d")).hasMessageContaining("unknown unit");
+    }
+
+    @ParameterizedTest
+    @CsvSource({".s", "1.2.3s", "--1s", "'1,5s'", "1 s", "1e3s", "99999999999999999999ns"})
+    void refusesMalformedNumbers(String text) {
+        assertThatThrownBy(() -> Durations.parse(text)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
