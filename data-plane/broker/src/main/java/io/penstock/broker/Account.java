@@ -5,6 +5,7 @@ import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.metering.MeterReading;
 import io.penstock.broker.metering.TrafficStats;
+import io.penstock.broker.ratelimit.RateLimitStats;
 import io.penstock.protocol.SubjectMappings;
 import java.util.Collection;
 
@@ -68,6 +69,11 @@ public interface Account {
     int subscriptionCount();
 
     TrafficStats traffic();
+
+    /** How rate limits have affected its connections to this node. */
+    default RateLimitStats rateLimitStats() {
+        return RateLimitStats.NONE;
+    }
 
     /** Its billable use of this node so far. */
     MeterReading metered();

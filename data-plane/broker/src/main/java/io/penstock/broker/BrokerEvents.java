@@ -1,5 +1,7 @@
 package io.penstock.broker;
 
+import io.penstock.broker.ratelimit.RateLimit;
+
 /** Is told what happens to connections. Calls come on the connection's event loop and must not block. */
 public interface BrokerEvents {
     /** Authentication succeeded; {@code account()} and {@code identity()} are set. */
@@ -13,6 +15,9 @@ public interface BrokerEvents {
 
     /** A connection is about to be closed because it does not read fast enough. */
     default void slowConsumer(Connection connection, ClosedReason reason) {}
+
+    /** A rate limit delays or refuses a connection. Called at most every ten seconds for one account and rate. */
+    default void rateLimited(Account account, Connection connection, RateLimit limit) {}
 
     /** Connections were bound to or left the account. */
     default void accountConnectionsChanged(Account account) {}

@@ -4,6 +4,7 @@ import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.sharing.ExportConfig;
 import io.penstock.broker.sharing.ImportConfig;
 import io.penstock.broker.sharing.MappingConfig;
+import io.penstock.claims.RateLimits;
 import java.util.List;
 
 /**
@@ -39,8 +40,18 @@ public record AccountConfig(
      * @param subscriptions subscriptions of one connection
      * @param payloadBytes bytes of one message, headers included
      * @param leafNodes leaf node connections
+     * @param rates the {@code rate_limits} block
      */
-    public record Limits(long connections, long subscriptions, long payloadBytes, long leafNodes) {
+    public record Limits(long connections, long subscriptions, long payloadBytes, long leafNodes, RateLimits rates) {
         public static final Limits UNLIMITED = new Limits(-1, -1, -1, -1);
+
+        /** Limits without rates. */
+        public Limits(long connections, long subscriptions, long payloadBytes, long leafNodes) {
+            this(connections, subscriptions, payloadBytes, leafNodes, RateLimits.NONE);
+        }
+
+        public Limits withRates(RateLimits other) {
+            return new Limits(connections, subscriptions, payloadBytes, leafNodes, other);
+        }
     }
 }

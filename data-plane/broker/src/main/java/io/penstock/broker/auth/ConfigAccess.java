@@ -102,6 +102,9 @@ final class ConfigAccess extends AccessControl {
                 if (!LiveUsers.same(accepted.permissions(), connection.permissions())) {
                     connection.updatePermissions(accepted.permissions());
                 }
+                if (!accepted.limits().equals(connection.limits())) {
+                    connection.updateLimits(accepted.limits());
+                }
             } else {
                 connection.close(ClosedReason.AUTHENTICATION_FAILURE, AuthResult.VIOLATION);
             }

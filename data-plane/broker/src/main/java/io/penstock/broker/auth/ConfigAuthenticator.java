@@ -224,7 +224,8 @@ final class ConfigAuthenticator implements Authenticator {
                     "user " + name + " must come through a trusted proxy");
         }
         Identity identity = new Identity(name, user.nkey(), null, null, null, List.of(), null, Identity.USER_EXPIRED);
-        return accept(entry.account(), identity, entry.permissions());
+        UserLimits limits = new UserLimits(-1, -1, user.rates());
+        return new AuthResult.Accepted(accounts.getOrCreate(entry.account()), identity, entry.permissions(), limits);
     }
 
     private AuthResult accept(String account, Identity identity, Permissions permissions) {

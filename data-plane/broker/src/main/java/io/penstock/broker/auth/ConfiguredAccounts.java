@@ -57,6 +57,10 @@ final class ConfiguredAccounts {
                 throw new AuthConfigException("account \"" + system + "\" is the system account, which cannot have"
                         + " JetStream; remove jetstream from it");
             }
+            if (account.name().equals(system) && !account.limits().rates().unlimited()) {
+                throw new AuthConfigException("account \"" + system + "\" is the system account, which cannot have"
+                        + " rate limits; remove rate_limits from it, or limit its users");
+            }
             prepared.accounts.put(account.name(), prepare(account, config, cluster));
         }
         boolean globalOnly =
@@ -99,7 +103,11 @@ final class ConfiguredAccounts {
         }
         return new Prepared(
                 new AccountLimits(
-                        limits.connections(), limits.leafNodes(), limits.subscriptions(), limits.payloadBytes()),
+                        limits.connections(),
+                        limits.leafNodes(),
+                        limits.subscriptions(),
+                        limits.payloadBytes(),
+                        limits.rates()),
                 account.jetStream(),
                 mappings(mappings, "account \"" + account.name() + "\"", cluster),
                 sharing(account),

@@ -1,5 +1,6 @@
 package io.penstock.broker.auth;
 
+import io.penstock.claims.RateLimits;
 import java.util.List;
 
 /**
@@ -11,6 +12,7 @@ import java.util.List;
  * @param permissions own permissions, or null for the block's default permissions
  * @param connectionTypes {@code allowed_connection_types} in upper case; empty allows all
  * @param proxyRequired whether only a trusted proxy may bring this user
+ * @param rates the {@code rate_limits} block
  */
 public record UserConfig(
         String user,
@@ -18,8 +20,20 @@ public record UserConfig(
         String nkey,
         PermissionsConfig permissions,
         List<String> connectionTypes,
-        boolean proxyRequired) {
+        boolean proxyRequired,
+        RateLimits rates) {
     public UserConfig {
         connectionTypes = List.copyOf(connectionTypes);
+    }
+
+    /** A user without rate limits. */
+    public UserConfig(
+            String user,
+            String password,
+            String nkey,
+            PermissionsConfig permissions,
+            List<String> connectionTypes,
+            boolean proxyRequired) {
+        this(user, password, nkey, permissions, connectionTypes, proxyRequired, RateLimits.NONE);
     }
 }

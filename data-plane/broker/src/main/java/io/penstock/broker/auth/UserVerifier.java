@@ -11,6 +11,7 @@ import io.penstock.broker.resolver.LoadedAccount;
 import io.penstock.broker.resolver.TrustChain;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.ClaimLimit;
+import io.penstock.claims.RateLimits;
 import io.penstock.claims.SigningKey;
 import io.penstock.claims.UserClaims;
 import java.time.Duration;
@@ -136,7 +137,8 @@ final class UserVerifier {
             String jwt,
             io.penstock.claims.UserLimits limits,
             LoadedAccount account,
-            Instant windowEnd) {
+            Instant windowEnd)
+            throws RefusedException {
         Permissions permissions = PermissionRules.compile(
                 PermissionRules.of(limits.permissions()),
                 PermissionRules.of(account.claims().defaultPermissions()));
@@ -154,8 +156,17 @@ final class UserVerifier {
                 accountFirst ? Identity.ACCOUNT_EXPIRED : Identity.USER_EXPIRED,
                 isManagement(claims, account.claims()),
                 limits.bearerToken());
-        UserLimits bounds = new UserLimits(ClaimLimit.of(limits.subscriptions()), ClaimLimit.of(limits.payload()));
+        UserLimits bounds =
+                new UserLimits(ClaimLimit.of(limits.subscriptions()), ClaimLimit.of(limits.payload()), rates(claims));
         return new AuthResult.Accepted(account.account(), identity, permissions, bounds);
+    }
+
+    private static RateLimits rates(UserClaims claims) throws RefusedException {
+        try {
+            return RateLimits.fromTags(claims.tags());
+        } catch (IllegalArgumentException e) {
+            throw new RefusedException("user " + claims.subject() + ": " + e.getMessage());
+        }
     }
 
     private static boolean isManagement(UserClaims user, AccountClaims account) {

@@ -9,6 +9,7 @@ import io.penstock.broker.sharing.SharingSpec;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.InvalidTokenException;
 import io.penstock.claims.JwtDecoder;
+import io.penstock.claims.RateLimits;
 import io.penstock.claims.Registered;
 import io.penstock.protocol.SubjectMappings;
 import java.io.IOException;
@@ -269,12 +270,14 @@ public final class AccountDirectory {
         if (claims.validate(clock.instant()).isBlocking(false)) {
             throw new ClaimsException(claims.validate(clock.instant()).toString());
         }
+        var _ = ClaimsToAccount.rates(claims);
     }
 
     private LoadedAccount apply(AccountClaims claims, String jwt) throws ClaimsException {
         String key = claims.subject();
         SubjectMappings mappings = ClaimsToAccount.mappings(claims, cluster);
         SharingSpec shares = ClaimsToAccount.sharing(claims);
+        RateLimits rates = ClaimsToAccount.rates(claims);
         boolean first = !loaded.containsKey(key);
         if (claims.authorization().isEnabled()) {
             LOG.warn(
@@ -287,7 +290,7 @@ public final class AccountDirectory {
         account.setPublicName(claims.registered().name());
         // First, so that clients hear the reason and not that a limit of zero connections is reached.
         account.restrict(account.isSystem() ? Restriction.NONE : Restriction.of(claims.tags()));
-        account.updateLimits(ClaimsToAccount.limits(claims));
+        account.updateLimits(ClaimsToAccount.limits(claims, account.isSystem() ? RateLimits.NONE : rates));
         account.updateMappings(mappings);
         loaded.put(key, now);
         sharing.declare(key, shares);

@@ -19,6 +19,7 @@ import io.penstock.claims.Import;
 import io.penstock.claims.JetStreamClaimLimits;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeys;
+import io.penstock.claims.RateLimits;
 import io.penstock.claims.SigningKey;
 import io.penstock.claims.WeightedMapping;
 import io.penstock.protocol.InvalidTransformException;
@@ -47,13 +48,22 @@ final class ClaimsToAccount {
 
     private ClaimsToAccount() {}
 
-    static AccountLimits limits(AccountClaims claims) {
+    static AccountLimits limits(AccountClaims claims, RateLimits rates) {
         io.penstock.claims.AccountLimits limits = claims.limits();
         return new AccountLimits(
                 ClaimLimit.of(limits.connections()),
                 ClaimLimit.of(limits.leafNodes()),
                 ClaimLimit.of(limits.subscriptions()),
-                ClaimLimit.of(limits.payload()));
+                ClaimLimit.of(limits.payload()),
+                rates);
+    }
+
+    static RateLimits rates(AccountClaims claims) throws ClaimsException {
+        try {
+            return RateLimits.fromTags(claims.tags());
+        } catch (IllegalArgumentException e) {
+            throw new ClaimsException(e.getMessage());
+        }
     }
 
     /** JetStream limits, or null when the account has no JetStream. */

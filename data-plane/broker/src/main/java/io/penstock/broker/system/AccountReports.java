@@ -8,12 +8,15 @@ import io.penstock.broker.Broker;
 import io.penstock.broker.InterestStats;
 import io.penstock.broker.Subscription;
 import io.penstock.broker.metering.TrafficStats;
+import io.penstock.broker.ratelimit.Rate;
+import io.penstock.broker.ratelimit.RateLimitStats;
 import io.penstock.broker.resolver.AccountDirectory;
 import io.penstock.broker.resolver.LoadedAccount;
 import io.penstock.broker.sharing.ExportSpec;
 import io.penstock.broker.sharing.Resolution;
 import io.penstock.broker.sharing.Sharing;
 import io.penstock.broker.sharing.SubjectPath;
+import io.penstock.claims.RateLimits;
 import io.penstock.protocol.SubjectMappings;
 import io.penstock.protocol.Subjects;
 import java.time.Instant;
@@ -94,6 +97,7 @@ public final class AccountReports {
         detail.put("leafnode_connections", 0);
         detail.put("client_connections", account.connectionCount());
         detail.put("subscriptions", account.subscriptionCount());
+        putRateLimits(detail, account);
         putMappings(detail, account.mappings());
         putExports(detail, sharing.exports(name));
         putImports(detail, imports);
@@ -119,6 +123,23 @@ public final class AccountReports {
         node.put("max_fanout", stats.maxFanout());
         node.put("avg_fanout", stats.averageFanout());
         return node;
+    }
+
+    private static void putRateLimits(ObjectNode detail, Account account) {
+        RateLimitStats stats = account.rateLimitStats();
+        for (Rate rate : Rate.values()) {
+            long limit = rate.in(account.limits().rates());
+            RateLimitStats.Delays delays = stats.delays().getOrDefault(rate, RateLimitStats.Delays.NONE);
+            long refused = rate == Rate.CONNECTS ? stats.refusedConnects() : 0;
+            if (limit != RateLimits.UNLIMITED || delays.count() > 0 || refused > 0) {
+                detail.withObjectProperty("rate_limits")
+                        .putObject(rate.text())
+                        .put("limit", limit)
+                        .put("delays", delays.count())
+                        .put("wait_ns", delays.nanos())
+                        .put("refused", refused);
+            }
+        }
     }
 
     private static void putMappings(ObjectNode detail, SubjectMappings mappings) {

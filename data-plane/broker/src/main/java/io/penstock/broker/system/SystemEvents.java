@@ -8,6 +8,7 @@ import io.penstock.broker.BrokerEvents;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.Connection;
 import io.penstock.broker.Management;
+import io.penstock.broker.ratelimit.RateLimit;
 import java.time.InstantSource;
 import java.util.HashSet;
 import java.util.List;
@@ -27,6 +28,7 @@ import java.util.function.Supplier;
 final class SystemEvents implements BrokerEvents {
     private static final String CONNECT_TYPE = "io.nats.server.advisory.v1.client_connect";
     private static final String DISCONNECT_TYPE = "io.nats.server.advisory.v1.client_disconnect";
+    private static final String RATE_LIMITED_TYPE = "io.penstock.server.advisory.v1.rate_limited";
     private static final String ACCOUNT_AUTH_ERROR = "$SYS.ACCOUNT.CLIENT.AUTH.ERR";
     private static final byte[] NO_HEADERS = {};
     private static final long GATHER_MILLIS = 10;
@@ -127,6 +129,28 @@ final class SystemEvents implements BrokerEvents {
             publish(global, ACCOUNT_AUTH_ERROR, () -> disconnect(connection, reason));
         }
         publish(serverSubject("CLIENT.AUTH.ERR"), () -> disconnect(connection, reason));
+    }
+
+    /** The account itself hears it too, so it names the client without its address or token. */
+    @Override
+    public void rateLimited(Account account, Connection connection, RateLimit limit) {
+        String subject = accountSubject(account, "RATE_LIMITED");
+        Supplier<ObjectNode> body = () -> {
+            ObjectNode event = Events.header(RATE_LIMITED_TYPE, clock.instant());
+            event.put("server", broker.identity().name());
+            event.put("account", account.name());
+            event.put("scope", limit.scope().text());
+            event.put("rate", limit.rate().text());
+            event.put("limit", limit.perSecond());
+            ObjectNode client = event.putObject("client").put("id", connection.id());
+            Json.putPresent(client, "user", connection.identity().user());
+            Json.putPresent(client, "name", connection.request().name());
+            return event;
+        };
+        publish(subject, body);
+        if (!account.isSystem()) {
+            publish(account, subject, body);
+        }
     }
 
     @Override

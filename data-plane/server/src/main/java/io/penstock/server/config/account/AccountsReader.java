@@ -10,6 +10,7 @@ import io.penstock.broker.sharing.ImportConfig;
 import io.penstock.broker.sharing.MappingConfig;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeys;
+import io.penstock.claims.RateLimits;
 import io.penstock.protocol.Subjects;
 import io.penstock.server.config.syntax.ConfigException;
 import io.penstock.server.config.syntax.ConfigValue;
@@ -136,6 +137,7 @@ public final class AccountsReader {
         private List<ImportsReader.Located> imports = List.of();
         private List<MappingConfig> mappings = List.of();
         private AccountConfig.Limits limits = AccountConfig.Limits.UNLIMITED;
+        private RateLimits rates = RateLimits.NONE;
         private JetStreamLimits jetStream;
         private PermissionsConfig defaultPermissions;
 
@@ -158,6 +160,7 @@ public final class AccountsReader {
                 case "imports" -> imports = ImportsReader.read(value, problems);
                 case "mappings", "maps" -> mappings = MappingsReader.read(value, problems);
                 case "limits" -> limits = AccountLimitsReader.connections(value, problems);
+                case "rate_limits" -> rates = RateLimitsReader.read(value, problems);
                 case "jetstream" -> jetStream = AccountLimitsReader.jetStream(value, problems);
                 case "default_permissions" -> defaultPermissions = PermissionsReader.read(value, problems);
                 case "msg_trace", "trace_dest" -> problems.unavailable(key, value, "message tracing is");
@@ -172,7 +175,15 @@ public final class AccountsReader {
             List<ImportConfig> configs = new ArrayList<>();
             imports.forEach(located -> configs.add(located.config()));
             return new AccountConfig(
-                    name, nkey, users, exports, configs, mappings, limits, jetStream, defaultPermissions);
+                    name,
+                    nkey,
+                    users,
+                    exports,
+                    configs,
+                    mappings,
+                    limits.withRates(rates),
+                    jetStream,
+                    defaultPermissions);
         }
     }
 }

@@ -5,6 +5,7 @@ import io.penstock.broker.auth.PermissionsConfig;
 import io.penstock.broker.auth.UserConfig;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeys;
+import io.penstock.claims.RateLimits;
 import io.penstock.server.config.syntax.ConfigException;
 import io.penstock.server.config.syntax.ConfigValue;
 import io.penstock.server.config.syntax.Position;
@@ -42,6 +43,7 @@ public final class UsersReader {
         private String nkey;
         private PermissionsConfig permissions;
         private List<String> connectionTypes = List.of();
+        private RateLimits rates = RateLimits.NONE;
 
         UserReader(Problems problems) {
             super(problems);
@@ -57,6 +59,7 @@ public final class UsersReader {
                     permissions = PermissionsReader.read(value, problems);
                 case "allowed_connection_types", "connection_types", "clients" ->
                     connectionTypes = connectionTypes(value);
+                case "rate_limits" -> rates = RateLimitsReader.read(value, problems);
                 case "proxy_required" -> {
                     if (Values.flag(value)) {
                         problems.unavailable(key, value, "trusted proxies are");
@@ -92,7 +95,7 @@ public final class UsersReader {
             if (nkey != null && (user != null || password != null)) {
                 throw new ConfigException(position, "Nkey users do not take usernames or passwords");
             }
-            return new UserConfig(user, password, nkey, permissions, connectionTypes, false);
+            return new UserConfig(user, password, nkey, permissions, connectionTypes, false, rates);
         }
     }
 }

@@ -1,0 +1,106 @@
+package io.penstock.broker.ratelimit;
+
+import io.penstock.claims.RateLimits;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+
+/** The rate limits of one account and its users on this node. Thread-safe. */
+public final class AccountRateLimiter {
+    /** Below the two seconds after which most client libraries give up connecting. */
+    private static final long LONGEST_CONNECT_WAIT = TimeUnit.SECONDS.toNanos(1);
+
+    private static final long ADVISORY_INTERVAL = TimeUnit.SECONDS.toNanos(10);
+
+    private final UserBuckets users = new UserBuckets();
+    private volatile Buckets buckets = Buckets.NONE;
+
+    /** Guarded by this, as are the two below. */
+    private final Map<Rate, RateLimitStats.Delays> delays = new EnumMap<>(Rate.class);
+
+    private final Map<Rate, Long> lastAdvisory = new EnumMap<>(Rate.class);
+    private long refusedConnects;
+
+    /** Puts limits into force; connections find that their limiter {@link #isCurrent is no longer current}. */
+    public synchronized void update(RateLimits limits, long now) {
+        if (!limits.equals(buckets.limits())) {
+            buckets = limits.unlimited() ? Buckets.NONE : new Buckets(RateLimit.Scope.ACCOUNT, limits, now);
+        }
+    }
+
+    /** Counts a new connection against the user's and the account's connect rate. A refused one costs nothing. */
+    public ConnectDecision connect(String user, RateLimits userLimits, long now) {
+        ConnectDecision ofUser = new ConnectDecision.Admitted();
+        TokenBucket userBucket = null;
+        if (userLimits.connects() != RateLimits.UNLIMITED) {
+            userBucket = users.retain(user, userLimits, now).of(Rate.CONNECTS);
+            ofUser = connect(userBucket, now);
+            users.release(user, userLimits);
+        }
+        TokenBucket accountBucket = buckets.of(Rate.CONNECTS);
+        if (accountBucket == null || ofUser instanceof ConnectDecision.Refused) {
+            return ofUser;
+        }
+        ConnectDecision ofAccount = connect(accountBucket, now);
+        if (ofAccount instanceof ConnectDecision.Refused) {
+            if (userBucket != null) {
+                userBucket.refund(1);
+            }
+            return ofAccount;
+        }
+        return waitOf(ofUser) > waitOf(ofAccount) ? ofUser : ofAccount;
+    }
+
+    private static ConnectDecision connect(TokenBucket bucket, long now) {
+        long wait = bucket.reserve(1, now, LONGEST_CONNECT_WAIT);
+        if (wait == TokenBucket.REFUSED) {
+            return new ConnectDecision.Refused(bucket.limit());
+        }
+        return wait == 0 ? new ConnectDecision.Admitted() : new ConnectDecision.Delayed(bucket.limit(), wait);
+    }
+
+    private static long waitOf(ConnectDecision decision) {
+        return decision instanceof ConnectDecision.Delayed delayed ? delayed.nanos() : 0;
+    }
+
+    /** The limiter for a connection's messages, which the connection must close; null when nothing limits them. */
+    public PublishLimiter open(String user, RateLimits userLimits, long now) {
+        Buckets ofAccount = buckets;
+        if (userLimits.unlimited()) {
+            return ofAccount == Buckets.NONE ? null : new PublishLimiter(ofAccount, Buckets.NONE, () -> {});
+        }
+        return new PublishLimiter(
+                ofAccount, users.retain(user, userLimits, now), () -> users.release(user, userLimits));
+    }
+
+    /** Whether the result of {@link #open} still stands for the limits in force. */
+    public boolean isCurrent(PublishLimiter limiter, RateLimits userLimits) {
+        return limiter == null ? buckets == Buckets.NONE && userLimits.unlimited() : limiter.uses(buckets, userLimits);
+    }
+
+    /** Counts a wait, and returns whether an advisory is due. */
+    public synchronized boolean recordDelay(Rate rate, long nanos, long now) {
+        delays.put(rate, delays.getOrDefault(rate, RateLimitStats.Delays.NONE).plus(nanos));
+        return isAdvisoryDue(rate, now);
+    }
+
+    /** Counts a refused connection, and returns whether an advisory is due. */
+    public synchronized boolean recordRefusal(long now) {
+        refusedConnects++;
+        return isAdvisoryDue(Rate.CONNECTS, now);
+    }
+
+    private boolean isAdvisoryDue(Rate rate, long now) {
+        Long last = lastAdvisory.get(rate);
+        if (last != null && now - last < ADVISORY_INTERVAL) {
+            return false;
+        }
+        lastAdvisory.put(rate, now);
+        return true;
+    }
+
+    public synchronized RateLimitStats stats() {
+        return new RateLimitStats(Collections.unmodifiableMap(new EnumMap<>(delays)), refusedConnects);
+    }
+}
