@@ -23,7 +23,8 @@ if [ ! -e "$lib/$name.jar" ]; then
     "$java_home/bin/java" -XX:TieredStopAtLevel=1 "$here/MergeJars.java" "$lib/$name.jar.new" "$lib/native" $jars
     mv "$lib/$name.jar.new" "$lib/$name.jar"
 fi
-sed -e "s|@NAME@|$name|g" -e "s|@JVM_FLAGS@|$jvm_flags|" "$here/launcher.sh" >"$dist/nats-server.new"
+sed -e "s|@NAME@|$name|g" -e "s|@JVM_FLAGS@|$jvm_flags|" -e "/^@MEMORY@\$/r $here/memory.sh" -e '/^@MEMORY@$/d' \
+    "$here/launcher.sh" >"$dist/nats-server.new"
 chmod +x "$dist/nats-server.new"
 mv "$dist/nats-server.new" "$dist/nats-server"
 

@@ -95,6 +95,9 @@ case "$PENSTOCK_JAVA_OPTS" in
     *+UseSerialGC* | *+UseParallelGC* | *+UseG1GC* | *+UseZGC* | *+UseShenandoahGC*) collector= ;;
 esac
 
+@MEMORY@
+size_memory "" || exit 1
+
 set -- -cp "$home/lib/@NAME@.jar" -Djava.library.path="$home/lib/native" io.penstock.server.Main "$@"
 # The cache belongs to exactly this jar and JDK; without a fitting one the server only starts more slowly.
 if [ -r "$cache" ]; then
@@ -109,4 +112,4 @@ if [ -r /proc/$$/status ]; then
         *) env --default-signal=HUP,INT true 2>/dev/null && heed="env --default-signal=HUP,INT" ;;
     esac
 fi
-exec $heed "$java_home/bin/java" @JVM_FLAGS@ $collector $tuning $PENSTOCK_JAVA_OPTS -Dpenstock.executable="$name" -Dpenstock.pid=$$ "$@"
+exec $heed "$java_home/bin/java" @JVM_FLAGS@ $collector $tuning $memory $PENSTOCK_JAVA_OPTS -Dpenstock.executable="$name" -Dpenstock.pid=$$ "$@"

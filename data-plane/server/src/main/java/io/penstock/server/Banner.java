@@ -3,6 +3,7 @@ package io.penstock.server;
 import io.penstock.broker.ServerIdentity;
 import io.penstock.server.config.ServerOptions;
 import io.penstock.server.log.ServerLog;
+import io.penstock.server.memory.MemoryPlan;
 
 /** The first lines of the log. */
 final class Banner {
@@ -17,6 +18,11 @@ final class Banner {
         }
         log.info("  Name:     " + identity.name());
         log.info("  ID:       " + identity.id());
+        MemoryPlan memory = MemoryPlan.ofThisProcess();
+        log.info(memory.describe());
+        if (memory.warning() != null) {
+            log.warn(memory.warning());
+        }
         if (options.configFile() != null) {
             log.info("Using configuration file: " + options.configFile() + " (" + options.configDigest() + ")");
         }

@@ -21,6 +21,8 @@ import io.penstock.server.config.JetStreamSettings;
 import io.penstock.server.config.ServerOptions;
 import io.penstock.server.json.Nodes;
 import io.penstock.server.log.ServerLog;
+import io.penstock.server.memory.MemoryPlan;
+import io.penstock.server.metrics.LatencyHistograms;
 import io.penstock.server.monitor.JetStreamSource;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.disk.Disk;
@@ -52,7 +54,15 @@ final class JetStreamPart implements JetStreamSource {
     /** What makes this node a member of a cluster; null on a node alone. */
     private final ClusterPart cluster;
 
-    private JetStreamPart(JetStream jetStream, JetStreamSettings settings, ClusterPart cluster, Runnable detach) {
+    private final LatencyHistograms latencies;
+
+    private JetStreamPart(
+            JetStream jetStream,
+            JetStreamSettings settings,
+            ClusterPart cluster,
+            LatencyHistograms latencies,
+            Runnable detach) {
+        this.latencies = latencies;
         this.detach = detach;
         this.jetStream = jetStream;
         this.settings = settings;
@@ -75,7 +85,9 @@ final class JetStreamPart implements JetStreamSource {
         if (unusable != null) {
             throw new Node.FatalException("Can't start JetStream: " + unusable);
         }
-        JetStreamOptions plain = options(identity, options);
+        MemoryPlan memory = MemoryPlan.ofThisProcess();
+        LatencyHistograms latencies = new LatencyHistograms();
+        JetStreamOptions plain = options(identity, options, memory);
         StoreKeys keys = options.jetStream().encryption().keys(new SecureRandom());
         describe(log, plain, keys);
         try {
@@ -104,7 +116,11 @@ final class JetStreamPart implements JetStreamSource {
                         + ": they are served, and take no more messages until there is room below it");
             }
             return new JetStreamPart(
-                    started, options.jetStream(), cluster, () -> listeners.forEach(broker.accounts()::removeListener));
+                    started,
+                    options.jetStream(),
+                    cluster,
+                    latencies,
+                    () -> listeners.forEach(broker.accounts()::removeListener));
         } catch (IOException e) {
             throw new Node.FatalException("Can't start JetStream: could not create storage directory - " + e);
         } catch (StorageException e) {
@@ -176,7 +192,7 @@ final class JetStreamPart implements JetStreamSource {
         return Math.round(value * 100) / 100.0 + " " + new String[] {"B", "KB", "MB", "GB", "TB"}[unit];
     }
 
-    private static JetStreamOptions options(ServerIdentity identity, ServerOptions options) {
+    private static JetStreamOptions options(ServerIdentity identity, ServerOptions options, MemoryPlan memory) {
         JetStreamSettings settings = options.jetStream();
         Path parent = StoreLocation.parent(settings);
         Path directory = StoreLocation.directory(settings);
@@ -184,7 +200,7 @@ final class JetStreamPart implements JetStreamSource {
                 .domain(settings.domain() == null ? "" : settings.domain())
                 .syncAlways(settings.syncAlways())
                 .syncIntervalNanos(Math.max(settings.syncInterval().toNanos(), 1))
-                .maxMemory(settings.maxMemory() >= 0 ? settings.maxMemory() : memoryOfMachine())
+                .maxMemory(settings.maxMemory() >= 0 ? settings.maxMemory() : memory.memoryStreams())
                 .maxStorage(settings.maxStorage() >= 0 ? settings.maxStorage() : StoreRoom.share(parent))
                 .strict(settings.strict())
                 .duplicateWindow(settings.limits().duplicateWindow().toNanos())
@@ -211,11 +227,6 @@ final class JetStreamPart implements JetStreamSource {
                                 ? standard.timeoutNanos()
                                 : settings.timeout().toNanos())
                 .withFast(settings.inflightPerStream(), settings.inflightTotal());
-    }
-
-    /** Memory streams live in the Java heap. */
-    private static long memoryOfMachine() {
-        return (long) (Runtime.getRuntime().maxMemory() * StoreRoom.SHARE);
     }
 
     JetStream running() {
@@ -514,6 +525,11 @@ final class JetStreamPart implements JetStreamSource {
                 stats.bytes(),
                 stats.apiTotal(),
                 stats.apiErrors());
+    }
+
+    @Override
+    public LatencyHistograms latencies() {
+        return latencies;
     }
 
     @Override

@@ -18,6 +18,7 @@ import io.penstock.server.config.syntax.ConfigProblem;
 import io.penstock.server.log.Level;
 import io.penstock.server.log.LogSettings;
 import io.penstock.server.log.ServerLog;
+import io.penstock.server.memory.MemoryPlan;
 import io.penstock.server.metering.Metering;
 import io.penstock.server.metering.MeteringFigures;
 import io.penstock.server.monitor.Diagnostics;
@@ -97,7 +98,7 @@ final class Node implements Source {
         this.options = configuration.options();
         this.configured = clock.instant();
         this.identity = Identities.create(options);
-        this.broker = Brokers.create(identity, traced(options));
+        this.broker = Brokers.create(identity, brokerOptions(options));
     }
 
     /** Serves until a signal ends it. */
@@ -313,7 +314,7 @@ final class Node implements Source {
         }
         try {
             broker.renameCluster(next.clusterName());
-            broker.reload(traced(next));
+            broker.reload(brokerOptions(next));
             if (changes.auth()) {
                 access.reload(next.auth());
             }
@@ -351,7 +352,7 @@ final class Node implements Source {
             try {
                 startJetStream(next);
                 // Again, so that the other nodes hear where the peer link listens.
-                broker.reload(traced(next));
+                broker.reload(brokerOptions(next));
             } catch (FatalException | IllegalArgumentException e) {
                 stopJetStream();
                 putBack(true);
@@ -364,7 +365,7 @@ final class Node implements Source {
     private void putBack(boolean accounts) {
         try {
             broker.renameCluster(options.clusterName());
-            broker.reload(traced(options));
+            broker.reload(brokerOptions(options));
             if (accounts) {
                 access.reload(options.auth());
             }
@@ -496,9 +497,13 @@ final class Node implements Source {
         }
     }
 
-    private static BrokerOptions traced(ServerOptions options) {
+    private static BrokerOptions brokerOptions(ServerOptions options) {
         ServerOptions.Logging logging = options.logging();
+        MemoryPlan memory = MemoryPlan.ofThisProcess();
         return options.broker().toBuilder()
+                .maxPendingMemory(memory.pendingOutput())
+                .maxSubscriptionMemory(memory.subscriptions())
+                .maxInputMemory(memory.input())
                 .trace(new TraceOptions(
                         logging.trace(),
                         logging.traceSystem(),

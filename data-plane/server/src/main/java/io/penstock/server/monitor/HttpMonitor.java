@@ -3,6 +3,7 @@ package io.penstock.server.monitor;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.penstock.server.json.Json;
+import io.penstock.server.metrics.Scrape;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
@@ -125,7 +126,7 @@ public final class HttpMonitor {
                     Healthz.Health health = pages.health().answer(query);
                     yield Answer.json(health.code(), Json.compact(health.body()));
                 }
-                case "metrics" -> new Answer(200, Metrics.CONTENT_TYPE, false, Metrics.of(source));
+                case "metrics" -> new Answer(200, Scrape.CONTENT_TYPE, false, Metrics.of(source));
                 case "ipqueuesz" -> {
                     count("/ipqueuesz");
                     yield Answer.json(200, Json.pretty(new Diagnostics(source).queues(query)));

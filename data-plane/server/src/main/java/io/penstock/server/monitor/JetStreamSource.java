@@ -2,6 +2,7 @@ package io.penstock.server.monitor;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.StorageFigures;
+import io.penstock.server.metrics.LatencyHistograms;
 import java.util.List;
 
 /** JetStream as monitoring sees it. Methods may be called from any thread and may take a moment. */
@@ -68,6 +69,8 @@ public interface JetStreamSource {
             long bytes,
             long apiTotal,
             long apiErrors) {}
+
+    LatencyHistograms latencies();
 
     /** How the files fare. */
     StorageFigures storage();

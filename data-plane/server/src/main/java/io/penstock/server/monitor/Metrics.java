@@ -2,19 +2,21 @@ package io.penstock.server.monitor;
 
 import io.penstock.broker.Account;
 import io.penstock.broker.BrokerStats;
+import io.penstock.broker.ServerIdentity;
 import io.penstock.broker.metering.TrafficStats;
+import io.penstock.broker.ratelimit.Rate;
+import io.penstock.broker.ratelimit.RateLimitStats;
+import io.penstock.claims.RateLimits;
 import io.penstock.jetstream.StorageFigures;
 import io.penstock.server.metering.MeteringFigures;
-import java.util.Collection;
-import java.util.List;
-import java.util.function.ToLongFunction;
+import io.penstock.server.metrics.Scrape;
 
-/** {@code /metrics}: figures for time-series databases, in the OpenMetrics text format. docs/server.md lists them. */
+/** {@code /metrics}: figures for time-series databases, in the OpenMetrics text format. */
 final class Metrics {
-    static final String CONTENT_TYPE = "application/openmetrics-text; version=1.0.0; charset=utf-8";
+    private static final String SLOW = "Connections closed because they did not read fast enough.";
 
     private final Source source;
-    private final StringBuilder out = new StringBuilder(8192);
+    private final Scrape scrape = new Scrape();
 
     private Metrics(Source source) {
         this.source = source;
@@ -23,7 +25,7 @@ final class Metrics {
     static String of(Source source) {
         Metrics metrics = new Metrics(source);
         metrics.server();
-        metrics.accounts();
+        source.broker().accounts().accounts().forEach(metrics::account);
         JetStreamSource jetStream = source.jetStream();
         if (jetStream != null) {
             metrics.jetStream(jetStream);
@@ -33,20 +35,22 @@ final class Metrics {
             metrics.metering(metering);
         }
         metrics.runtime();
-        return metrics.out.append("# EOF\n").toString();
+        return metrics.scrape.text();
     }
 
     private void server() {
         BrokerStats stats = source.broker().stats();
         TrafficStats traffic = stats.traffic();
-        family("penstock_server", "info", "Name and version of the server.");
-        out.append("penstock_server_info{server=\"")
-                .append(escape(source.broker().identity().name()))
-                .append("\",id=\"")
-                .append(source.broker().identity().id())
-                .append("\",version=\"")
-                .append(escape(source.broker().identity().productVersion()))
-                .append("\"} 1\n");
+        ServerIdentity identity = source.broker().identity();
+        scrape.info(
+                "penstock_server",
+                "Name and version of the server.",
+                "server",
+                identity.name(),
+                "id",
+                identity.id(),
+                "version",
+                identity.productVersion());
         gauge(
                 "penstock_server_start_time_seconds",
                 "When the server started.",
@@ -63,12 +67,8 @@ final class Metrics {
         counter("penstock_received_bytes", "Bytes that clients published.", traffic.inBytes());
         counter("penstock_sent_messages", "Messages delivered to clients.", traffic.outMessages());
         counter("penstock_sent_bytes", "Bytes delivered to clients.", traffic.outBytes());
-        family("penstock_slow_consumers", "counter", "Connections closed because they did not read fast enough.");
-        out.append("penstock_slow_consumers_total{cause=\"pending_bytes\"} ")
-                .append(stats.slowConsumersPending())
-                .append("\npenstock_slow_consumers_total{cause=\"write_deadline\"} ")
-                .append(stats.slowConsumersDeadline())
-                .append('\n');
+        counter("penstock_slow_consumers", SLOW, stats.slowConsumersPending(), "cause", "pending_bytes");
+        counter("penstock_slow_consumers", SLOW, stats.slowConsumersDeadline(), "cause", "write_deadline");
         counter("penstock_stale_connections", "Connections closed for not answering.", stats.staleConnections());
         gauge(
                 "penstock_routes",
@@ -98,48 +98,46 @@ final class Metrics {
                 Math.max(0, source.clock().millis() - figures.completeMillis()) / 1000);
     }
 
-    private void accounts() {
-        Collection<Account> accounts = source.broker().accounts().accounts();
-        accountFamily("penstock_account_connections", "gauge", "Open connections.", accounts, Account::connectionCount);
-        accountFamily(
-                "penstock_account_subscriptions", "gauge", "Subscriptions.", accounts, Account::subscriptionCount);
-        accountFamily(
-                "penstock_account_received_messages",
-                "counter",
-                "Messages published.",
-                accounts,
-                account -> account.traffic().inMessages());
-        accountFamily(
-                "penstock_account_received_bytes",
-                "counter",
-                "Bytes published.",
-                accounts,
-                account -> account.traffic().inBytes());
-        accountFamily(
-                "penstock_account_sent_messages",
-                "counter",
-                "Messages delivered.",
-                accounts,
-                account -> account.traffic().outMessages());
-        accountFamily(
-                "penstock_account_sent_bytes",
-                "counter",
-                "Bytes delivered.",
-                accounts,
-                account -> account.traffic().outBytes());
-        accountFamily(
-                "penstock_account_slow_consumers",
-                "counter",
-                "Connections closed because they did not read fast enough.",
-                accounts,
-                account -> account.traffic().slowConsumers());
+    private void account(Account account) {
+        String[] labels = {"account", account.name()};
+        TrafficStats traffic = account.traffic();
+        gauge("penstock_account_connections", "Open connections.", account.connectionCount(), labels);
+        gauge("penstock_account_subscriptions", "Subscriptions.", account.subscriptionCount(), labels);
+        counter("penstock_account_received_messages", "Messages published.", traffic.inMessages(), labels);
+        counter("penstock_account_received_bytes", "Bytes published.", traffic.inBytes(), labels);
+        counter("penstock_account_sent_messages", "Messages delivered.", traffic.outMessages(), labels);
+        counter("penstock_account_sent_bytes", "Bytes delivered.", traffic.outBytes(), labels);
+        counter("penstock_account_slow_consumers", SLOW, traffic.slowConsumers(), labels);
+        rateLimits(account);
     }
 
-    private void accountFamily(
-            String name, String type, String help, Collection<Account> accounts, ToLongFunction<Account> value) {
-        family(name, type, help);
-        for (Account account : accounts) {
-            sample(type, name, "account=\"" + escape(account.name()) + "\"", value.applyAsLong(account));
+    /** Accounts that no rate limit concerns have no samples. */
+    private void rateLimits(Account account) {
+        RateLimitStats stats = account.rateLimitStats();
+        for (Rate rate : Rate.values()) {
+            String[] labels = {"account", account.name(), "rate", rate.text()};
+            long limit = rate.in(account.limits().rates());
+            if (limit != RateLimits.UNLIMITED) {
+                gauge("penstock_account_rate_limit", "The account's limit a second on this node.", limit, labels);
+            }
+            if (limit != RateLimits.UNLIMITED || stats.delays().containsKey(rate)) {
+                RateLimitStats.Delays delays = stats.delays().getOrDefault(rate, RateLimitStats.Delays.NONE);
+                counter(
+                        "penstock_account_rate_limited",
+                        "Times a connection was made to wait.",
+                        delays.count(),
+                        labels);
+                scrape.seconds(
+                        "penstock_account_rate_limit_wait_seconds", "Time of these waits.", delays.nanos(), labels);
+            }
+        }
+        if (account.limits().rates().connects() != RateLimits.UNLIMITED || stats.refusedConnects() > 0) {
+            counter(
+                    "penstock_account_refused_connects",
+                    "Connections refused above a connect rate.",
+                    stats.refusedConnects(),
+                    "account",
+                    account.name());
         }
     }
 
@@ -155,14 +153,13 @@ final class Metrics {
         counter("penstock_jetstream_api_requests", "Requests to the API.", totals.apiTotal());
         counter("penstock_jetstream_api_errors", "Requests to the API that failed.", totals.apiErrors());
         storage(jetStream.storage());
-        List<JetStreamSource.StreamFigures> streams = jetStream.streams();
-        family("penstock_stream_messages", "gauge", "Messages in the stream.");
-        streams.forEach(stream -> sample("gauge", "penstock_stream_messages", labels(stream), stream.messages()));
-        family("penstock_stream_bytes", "gauge", "Bytes in the stream.");
-        streams.forEach(stream -> sample("gauge", "penstock_stream_bytes", labels(stream), stream.bytes()));
-        family("penstock_stream_last_sequence", "gauge", "Sequence of the newest message.");
-        streams.forEach(
-                stream -> sample("gauge", "penstock_stream_last_sequence", labels(stream), stream.lastSequence()));
+        jetStream.latencies().addTo(scrape);
+        for (JetStreamSource.StreamFigures stream : jetStream.streams()) {
+            String[] labels = {"account", stream.account(), "stream", stream.name()};
+            gauge("penstock_stream_messages", "Messages in the stream.", stream.messages(), labels);
+            gauge("penstock_stream_bytes", "Bytes in the stream.", stream.bytes(), labels);
+            gauge("penstock_stream_last_sequence", "Sequence of the newest message.", stream.lastSequence(), labels);
+        }
     }
 
     private void storage(StorageFigures figures) {
@@ -197,45 +194,22 @@ final class Metrics {
                 figures.scrub().endedSeconds());
     }
 
-    private static String labels(JetStreamSource.StreamFigures stream) {
-        return "account=\"" + escape(stream.account()) + "\",stream=\"" + escape(stream.name()) + "\"";
-    }
-
     private void runtime() {
         Runtime runtime = Runtime.getRuntime();
         gauge("penstock_process_resident_bytes", "Memory of the process.", ProcessFigures.residentBytes());
-        family("penstock_process_cpu_seconds", "counter", "Processor time.");
-        out.append("penstock_process_cpu_seconds_total ")
-                .append(ProcessFigures.cpuTime().toMillis() / 1e3)
-                .append('\n');
+        scrape.seconds(
+                "penstock_process_cpu_seconds",
+                "Processor time.",
+                ProcessFigures.cpuTime().toNanos());
         gauge("penstock_heap_used_bytes", "Java heap in use.", runtime.totalMemory() - runtime.freeMemory());
         gauge("penstock_heap_limit_bytes", "Largest Java heap.", runtime.maxMemory());
     }
 
-    private void gauge(String name, String help, long value) {
-        family(name, "gauge", help);
-        sample("gauge", name, "", value);
+    private void gauge(String name, String help, long value, String... labels) {
+        scrape.gauge(name, help, value, labels);
     }
 
-    private void counter(String name, String help, long value) {
-        family(name, "counter", help);
-        sample("counter", name, "", value);
-    }
-
-    private void family(String name, String type, String help) {
-        out.append("# TYPE ").append(name).append(' ').append(type).append('\n');
-        out.append("# HELP ").append(name).append(' ').append(help).append('\n');
-    }
-
-    private void sample(String type, String name, String labels, long value) {
-        out.append(name).append(type.equals("counter") ? "_total" : "");
-        if (!labels.isEmpty()) {
-            out.append('{').append(labels).append('}');
-        }
-        out.append(' ').append(value).append('\n');
-    }
-
-    private static String escape(String label) {
-        return label.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
+    private void counter(String name, String help, long value, String... labels) {
+        scrape.counter(name, help, value, labels);
     }
 }
