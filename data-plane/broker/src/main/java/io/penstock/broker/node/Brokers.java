@@ -2,7 +2,6 @@ package io.penstock.broker.node;
 
 import io.penstock.broker.Broker;
 import io.penstock.broker.ServerIdentity;
-import io.penstock.broker.engine.BrokerEngine;
 import io.penstock.broker.options.BrokerOptions;
 
 /** Makes brokers. */
@@ -15,6 +14,6 @@ public final class Brokers {
      * @throws IllegalArgumentException when the wanted transport is not there
      */
     public static Broker create(ServerIdentity identity, BrokerOptions options) {
-        return BrokerEngine.create(options, identity);
+        return BrokerNode.create(options, identity);
     }
 }

@@ -1,0 +1,125 @@
+package io.penstock.broker.account;
+
+import io.penstock.broker.Account;
+import io.penstock.broker.ConnectionKind;
+import io.penstock.broker.MessageTarget;
+import io.penstock.broker.Subscription;
+import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.node.BrokerNode;
+import io.penstock.broker.options.TraceOptions;
+import io.penstock.broker.routing.Envelope;
+import io.penstock.broker.routing.Origin;
+import io.penstock.broker.routing.Router;
+import io.penstock.broker.trace.ProtocolTrace;
+import io.penstock.broker.transport.Lane;
+import io.penstock.broker.transport.Lanes;
+import io.penstock.protocol.Subjects;
+
+/** A part of the server as a client of one account. */
+final class AccountClient implements InternalClient {
+    private static final String JETSTREAM_PREFIX = "$JS.";
+
+    private final BrokerNode engine;
+    private final Lanes lanes;
+    private final LocalAccount account;
+    private final Origin origin;
+
+    AccountClient(BrokerNode engine, LocalAccount account, Origin origin) {
+        this.engine = engine;
+        this.lanes = engine.lanes();
+        this.account = account;
+        this.origin = origin;
+    }
+
+    @Override
+    public String account() {
+        return account.name();
+    }
+
+    @Override
+    public InternalSubscription subscribe(String pattern, InternalHandler handler) {
+        return subscribeQueue(pattern, null, handler);
+    }
+
+    @Override
+    public InternalSubscription subscribeQueue(String pattern, String queue, InternalHandler handler) {
+        MessageTarget target = message -> {
+            handler.onMessage(message);
+            return 1;
+        };
+        // Streams take in what the account imports; JetStream's own requests stay in the account.
+        boolean listed = origin.kind() == ConnectionKind.JETSTREAM && !pattern.startsWith(JETSTREAM_PREFIX);
+        Subscription subscription =
+                listed ? account.subscribeListed(pattern, queue, target) : account.subscribe(pattern, queue, target);
+        return subscription::remove;
+    }
+
+    @Override
+    public InternalSubscription subscribeLocal(String pattern, InternalHandler handler) {
+        Subscription subscription = account.subscribeLocal(pattern, null, message -> {
+            handler.onMessage(message);
+            return 1;
+        });
+        return subscription::remove;
+    }
+
+    @Override
+    public boolean publish(String subject, String reply, byte[] headers, byte[] payload) {
+        return lanes.on(lane -> route(lane, subject, null, reply, headers, payload)) > 0;
+    }
+
+    @Override
+    public boolean deliver(String route, String subject, String reply, byte[] headers, byte[] payload) {
+        String shown = subject.equals(route) ? null : subject;
+        return lanes.on(lane -> route(lane, route, shown, reply, headers, payload)) > 0;
+    }
+
+    @Override
+    public void publishSystemEvent(String suffix, byte[] payload) {
+        Account system = engine.registry().system();
+        if (system != null) {
+            String subject = "$SYS.ACCOUNT." + Subjects.fromUtf8(account.name()) + "." + suffix;
+            system.internalClient(origin.kind()).publish(subject, null, new byte[0], payload);
+        }
+    }
+
+    private int route(Lane lane, String route, String shown, String reply, byte[] headers, byte[] payload) {
+        Envelope message = lane.begin();
+        if (message == null) {
+            return 0;
+        }
+        try {
+            message.fromServer(origin, account, route, reply, headers, payload);
+            if (shown != null) {
+                message.show(shown);
+            }
+            TraceOptions trace = engine.options().trace();
+            if (trace.system()) {
+                ProtocolTrace.published(trace, message);
+            }
+            return Router.route(lane, message);
+        } finally {
+            lane.end(message);
+        }
+    }
+
+    @Override
+    public boolean hasInterest(String subject) {
+        return account.hasInterest(subject);
+    }
+
+    @Override
+    public boolean hasSubscription(String subject) {
+        return account.hasSubscription(subject);
+    }
+
+    @Override
+    public InternalSubscription watchInterest(String subject, InterestWatcher watcher) {
+        return account.watches().watch(subject, watcher);
+    }
+
+    @Override
+    public void flush() {
+        lanes.flush();
+    }
+}

@@ -1,0 +1,252 @@
+package io.penstock.broker.client;
+
+import io.penstock.broker.ConnectRequest;
+import io.penstock.broker.ConnectionKind;
+import io.penstock.broker.account.LocalAccount;
+import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.internal.Restriction;
+import io.penstock.broker.permission.Permissions;
+import io.penstock.broker.routing.AccountLane;
+import io.penstock.broker.routing.Envelope;
+import io.penstock.broker.routing.ManagementSubjects;
+import io.penstock.broker.routing.Router;
+import io.penstock.broker.routing.SubscriptionEntry;
+import io.penstock.broker.transport.ErrorText;
+import io.penstock.broker.transport.LoopLane;
+import io.penstock.protocol.ProtocolParser;
+import io.penstock.protocol.SubjectMappings;
+import io.penstock.protocol.Subjects;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+
+/** The way of a client's message into its account: mapping, permissions, routing, "no responders". On the loop. */
+final class Publisher {
+    private static final byte[] OK = "+OK\r\n".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] ROUTED_REPLY = bytes("_GR_.");
+    private static final byte[] SERVICE_REPLY = bytes("_R_.");
+    private static final byte[] ACK = bytes("$JS.ACK.");
+    private static final byte[] API = bytes("$JS.API.");
+    private static final byte[] JETSTREAM = bytes("$JS.");
+    private static final byte[] SYSTEM_REQUEST = bytes("$SYS.REQ.");
+    private static final byte[] RAFT = bytes("$NRG.");
+    private static final int NO_RESPONDERS_FIXED = "NATS/1.0 503\r\nNats-Subject: \r\n\r\n".length();
+
+    private final ClientConnection connection;
+    private final LoopLane lane;
+
+    private LocalAccount account;
+    private AccountLane counters;
+    private ConnectRequest request = ConnectRequest.IMPLICIT;
+    private PublishGuard guard;
+    private boolean guarded;
+    private boolean management;
+    private long messages;
+    private long bytes;
+
+    Publisher(ClientConnection connection) {
+        this.connection = connection;
+        this.lane = connection.lane;
+    }
+
+    void bind(LocalAccount bound, ConnectRequest said, Permissions permissions) {
+        account = bound;
+        counters = bound.lane(lane);
+        connection.outbound.egress.bind(connection.identity().management() ? null : counters.metered);
+        request = said;
+        guard = new PublishGuard(permissions);
+        management = connection.identity().management();
+        guarded = !permissions.publishesFreely();
+    }
+
+    void publish(ProtocolParser parsed, byte[] input) {
+        int size = parsed.contentLength();
+        messages++;
+        bytes += size;
+        counters.inMessages++;
+        counters.inBytes += size;
+        if (!management) {
+            counters.metered.received(size);
+        }
+        Envelope message = lane.begin();
+        if (message == null) {
+            return;
+        }
+        try {
+            message.fromWire(connection, account, parsed, input);
+            publish(message);
+        } finally {
+            lane.end(message);
+        }
+    }
+
+    private void publish(Envelope message) {
+        SubjectMappings mappings = account.mappings();
+        // A tenant's mappings must not redirect the control plane's requests.
+        if (!mappings.isEmpty() && !(management && ManagementSubjects.isHidden(message)) && !map(message, mappings)) {
+            return;
+        }
+        if ((guarded && !isAllowed(message)) || isReserved(message)) {
+            connection.send(ErrorText.line(ErrorText.publishDenied(message.subject())));
+            return;
+        }
+        if (message.replyLength > 0 && isReservedReply(message)) {
+            connection.send(ErrorText.line(ErrorText.replyDenied(message.reply())));
+            return;
+        }
+        Restriction restriction = account.restriction();
+        if (restriction != Restriction.NONE && refuseRestricted(message, restriction)) {
+            return;
+        }
+        if (request.pedantic() && !Subjects.isValidLiteral(message.subject())) {
+            connection.send(ErrorText.line(ErrorText.INVALID_PUBLISH));
+        }
+        if (request.verbose()) {
+            connection.send(OK);
+        }
+        if (message.headerLength > 0 && isOnlyTraced(message)) {
+            return;
+        }
+        int receivers = Router.route(lane, message);
+        if (receivers == 0 && message.replyLength > 0 && !refuseJetStream(message) && request.noResponders()) {
+            tellNoResponders(message);
+        }
+    }
+
+    private boolean refuseRestricted(Envelope message, Restriction restriction) {
+        if (management
+                || !restriction.stopsPublishing()
+                || startsWith(message.subjectBytes, message.subjectOffset, message.subjectLength, JETSTREAM)
+                || startsWith(message.subjectBytes, message.subjectOffset, message.subjectLength, SYSTEM_REQUEST)) {
+            return false;
+        }
+        connection.send(ErrorText.line(ErrorText.publishRestricted(message.subject(), restriction)));
+        if (message.replyLength > 0 && account.jetStream() != null) {
+            connection.engine.registry().publishRestricted(account, message.subject(), message.reply());
+        }
+        return true;
+    }
+
+    /** Only behind routing: an account without JetStream may import the API of another. */
+    private boolean refuseJetStream(Envelope message) {
+        if (account.jetStream() != null
+                || !startsWith(message.subjectBytes, message.subjectOffset, message.subjectLength, API)) {
+            return false;
+        }
+        // An account that imports the account info uses another's JetStream: what it does not import has no responder.
+        if (account.importsService("$JS.API.INFO")) {
+            return false;
+        }
+        byte[] refusal = connection.engine.registry().refusal(message.subject());
+        if (refusal == null) {
+            return false;
+        }
+        InternalClient client = account.internalClient(ConnectionKind.JETSTREAM);
+        client.publish(message.reply(), null, new byte[0], refusal);
+        client.flush();
+        return true;
+    }
+
+    private boolean isOnlyTraced(Envelope message) {
+        String to = TraceRefusal.destination(message);
+        if (to == null) {
+            return false;
+        }
+        boolean only = TraceRefusal.isOnlyTraced(message);
+        byte[] subject = to.getBytes(StandardCharsets.ISO_8859_1);
+        if (guarded && !guard.allows(subject, 0, subject.length, lane.now)) {
+            connection.send(ErrorText.line(ErrorText.publishDenied(to)));
+        } else {
+            TraceRefusal.tell(connection, account, message, to, !only);
+        }
+        return only;
+    }
+
+    private boolean map(Envelope message, SubjectMappings mappings) {
+        String subject = message.subject();
+        String mapped = mappings.map(subject, lane::random);
+        if (mapped == null) {
+            return false;
+        }
+        if (!mapped.equals(subject)) {
+            message.setSubject(mapped);
+        }
+        return true;
+    }
+
+    private boolean isAllowed(Envelope message) {
+        return guard.allows(message.subjectBytes, message.subjectOffset, message.subjectLength, lane.now);
+    }
+
+    private boolean isReserved(Envelope message) {
+        byte first = message.subjectLength == 0 ? 0 : message.subjectBytes[message.subjectOffset];
+        return switch (first) {
+            case '_' ->
+                startsWith(message.subjectBytes, message.subjectOffset, message.subjectLength, ROUTED_REPLY)
+                        || isForeignInbox(message.subjectBytes, message.subjectOffset, message.subjectLength);
+            case '$' ->
+                !account.isSystem()
+                        && startsWith(message.subjectBytes, message.subjectOffset, message.subjectLength, RAFT);
+            default -> false;
+        };
+    }
+
+    private boolean isForeignInbox(byte[] subject, int offset, int length) {
+        return !management && ManagementSubjects.isInbox(subject, offset, length);
+    }
+
+    private boolean isReservedReply(Envelope message) {
+        byte[] reply = message.replyBytes;
+        int offset = message.replyOffset;
+        int length = message.replyLength;
+        return startsWith(reply, offset, length, SERVICE_REPLY)
+                || startsWith(reply, offset, length, ACK)
+                || startsWith(reply, offset, length, ROUTED_REPLY)
+                || isForeignInbox(reply, offset, length);
+    }
+
+    private static boolean startsWith(byte[] text, int offset, int length, byte[] prefix) {
+        if (length < prefix.length) {
+            return false;
+        }
+        for (int i = 0; i < prefix.length; i++) {
+            if (text[offset + i] != prefix[i]) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void tellNoResponders(Envelope message) {
+        String reply = message.reply();
+        SubscriptionEntry sub = connection.session.plainSubscription(reply);
+        if (sub == null || sub.claim(true) == 0) {
+            return;
+        }
+        String subject = message.subject();
+        int size = NO_RESPONDERS_FIXED + subject.length();
+        String line = "HMSG " + reply + " " + sub.sid + " " + size + " " + size + "\r\nNATS/1.0 503\r\nNats-Subject: "
+                + subject + "\r\n\r\n\r\n";
+        connection.send(line.getBytes(StandardCharsets.ISO_8859_1));
+        if (sub.max() > 0 && sub.delivered() >= sub.max()) {
+            sub.remove();
+        }
+    }
+
+    void trackReplies(List<String> replies) {
+        if (guard != null) {
+            guard.received(replies, System.nanoTime());
+        }
+    }
+
+    long messages() {
+        return messages;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.US_ASCII);
+    }
+}

@@ -1,0 +1,294 @@
+package io.penstock.broker.cluster;
+
+import io.netty.channel.Channel;
+import io.penstock.broker.ClosedReason;
+import io.penstock.broker.options.TraceOptions;
+import io.penstock.broker.route.ClusterOptions;
+import io.penstock.broker.route.RouteAddress;
+import io.penstock.broker.route.RouteInfo;
+import io.penstock.broker.route.RouteSlots;
+import io.penstock.broker.route.RouteSnapshot;
+import io.penstock.broker.route.RouteSnapshot.RouteInterest;
+import io.penstock.broker.transport.ErrorText;
+import io.penstock.broker.transport.LoopLane;
+import io.penstock.broker.transport.SocketConnection;
+import io.penstock.broker.transport.Transfer;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One connection to another node. The protocol itself is in {@link RouteSession}. */
+public final class RouteConnection extends SocketConnection {
+    private static final Logger LOG = LoggerFactory.getLogger(RouteConnection.class);
+
+    /** Bytes that may wait for another node, many clients' messages, as a multiple of what may wait for one client. */
+    private static final int PENDING_FACTOR = 4;
+
+    private static final long SNAPSHOT_MILLIS = 500;
+
+    final long id;
+    final Mesh mesh;
+    final RouteSession session;
+    final InterestFeed feed;
+    final RemoteInterest interest;
+    /** Whether this node dialled. */
+    final boolean solicited;
+
+    /** Null while nothing is traced. Written by the loop; lanes may see a change a little late. */
+    public RouteTrace trace;
+
+    private final String host;
+    private final int port;
+
+    /** Those in force on this route; written by the loop. */
+    private volatile ClusterOptions options;
+
+    private RouteInput input;
+    private boolean reportedSlow;
+    private boolean encrypted;
+
+    /** Set on the loop, first before the mesh knows of it. */
+    private volatile RouteInfo remote;
+
+    private volatile int slot;
+    private volatile RouteSlots slots = new RouteSlots(1, List.of());
+    private volatile boolean dedicated;
+
+    /** Completes when everything it held is given up. */
+    final CompletableFuture<Void> ended = new CompletableFuture<>();
+
+    RouteConnection(Mesh mesh, LoopLane lane, Channel channel, RouteCredentials admission, RouteDial dial) {
+        super(
+                mesh.engine(),
+                lane,
+                channel,
+                admission.options().pingInterval().toNanos(),
+                admission.options().pingMax());
+        this.mesh = mesh;
+        this.id = mesh.engine().nextId();
+        this.options = admission.options();
+        this.solicited = dial != null;
+        InetSocketAddress peer = (InetSocketAddress) channel.remoteAddress();
+        this.host = peer.getAddress().getHostAddress();
+        this.port = peer.getPort();
+        this.headers = true;
+        this.feed = new InterestFeed(this);
+        this.interest = new RemoteInterest(this);
+        this.session = new RouteSession(this, admission, dial);
+        backpressure.apply(engine.options().maxPending() * PENDING_FACTOR);
+        applyTrace();
+        LOG.info("{}:{} - rid:{} - Route connection created", host, port, id);
+    }
+
+    /**
+     * Follows what this node and the other want now. What the two agreed on in the greeting cannot change: then the route is
+     * closed, and dialled again. On the loop.
+     */
+    void follow() {
+        applyTrace();
+        if (!session.isOpen()) {
+            return;
+        }
+        ClusterOptions before = options;
+        options = mesh.options();
+        RouteInfo ours = mesh.info();
+        if (!RouteSlots.between(ours, remote).equals(slots)
+                || !session.compress(ours.compression().with(remote.compression()))) {
+            close(ClosedReason.ROUTE_REMOVED, null);
+            return;
+        }
+        if (!options.permissions().equals(before.permissions())) {
+            interest.judgeAgain();
+            feed.tellAll();
+        }
+        keepAlive().setMax(options.pingMax());
+        if (!options.pingInterval().equals(before.pingInterval())) {
+            keepAlive().setInterval(options.pingInterval().toNanos());
+        }
+    }
+
+    private void applyTrace() {
+        TraceOptions wanted = engine.options().trace();
+        trace = wanted.clients() ? new RouteTrace(wanted, this) : null;
+    }
+
+    /** How the log names it. */
+    String label() {
+        return host + ":" + port + " - rid:" + id;
+    }
+
+    @Override
+    public void sending(byte[] bytes) {
+        if (trace != null) {
+            trace.sent(bytes);
+        }
+    }
+
+    ClusterOptions options() {
+        return options;
+    }
+
+    void setInput(RouteInput handler) {
+        input = handler;
+    }
+
+    RouteInput input() {
+        return input;
+    }
+
+    void setEncrypted() {
+        encrypted = true;
+    }
+
+    String host() {
+        return host;
+    }
+
+    /** What the other side said of itself, or null before it did. */
+    public RouteInfo remote() {
+        return remote;
+    }
+
+    void setRemote(RouteInfo info) {
+        remote = info;
+    }
+
+    /** Where others can dial the node at the other end; null when it does not say. */
+    RouteAddress listenerAddress() {
+        RouteInfo said = remote;
+        if (said.port() <= 0) {
+            return null;
+        }
+        return new RouteAddress(ClientUrls.isAny(said.host()) ? host : said.host(), said.port(), null, null);
+    }
+
+    /** Which of the connections between the two nodes it is. */
+    int slot() {
+        return slot;
+    }
+
+    RouteSlots slots() {
+        return slots;
+    }
+
+    void place(RouteSlots between, int index) {
+        slots = between;
+        slot = index;
+        dedicated = between.account(index) != null;
+    }
+
+    public boolean isDedicated() {
+        return dedicated;
+    }
+
+    /** Whether messages of this account take this connection. */
+    boolean carries(String account) {
+        return slots.of(account) == slot;
+    }
+
+    /** The side that dialled, by its server id. */
+    String dialler() {
+        return solicited ? engine.identity().id() : remote.node().serverId();
+    }
+
+    @Override
+    public void beforeTake(Transfer transfer) {
+        feed.drain();
+    }
+
+    @Override
+    public long writeDeadlineNanos() {
+        return options.writeDeadline().toNanos();
+    }
+
+    @Override
+    public boolean isReadyForPing() {
+        return session.isOpen() && !isClosing();
+    }
+
+    @Override
+    public void stale() {
+        mesh.counters().stale.increment();
+        close(ClosedReason.STALE_CONNECTION, ErrorText.STALE);
+    }
+
+    @Override
+    public void reportSlow(ClosedReason reason) {
+        if (!reportedSlow) {
+            reportedSlow = true;
+            mesh.counters().slow.increment();
+        }
+        LOG.warn("{} - rid:{} - Slow Consumer Detected: {}", host, id, reason);
+    }
+
+    @Override
+    public boolean bearsSlow() {
+        if (options.retryWrites()) {
+            reportSlow(ClosedReason.SLOW_CONSUMER_WRITE_DEADLINE);
+        }
+        return options.retryWrites();
+    }
+
+    @Override
+    public void stopped(ClosedReason reason) {
+        session.stop(reason);
+        interest.clear();
+        LOG.info("{}:{} - rid:{} - Router connection closed: {}", host, port, id, reason.text());
+        ended.complete(null);
+    }
+
+    @Override
+    public boolean isEncrypted() {
+        return encrypted;
+    }
+
+    /** @param error null for none */
+    public void close(ClosedReason reason, String error) {
+        onLoop(() -> closeOnLoop(reason, error == null ? null : ErrorText.line(error)));
+    }
+
+    RouteSnapshot snapshot(boolean configured, boolean withInterest) {
+        RouteInfo info = remote;
+        String account = slots.account(slot);
+        return new RouteSnapshot(
+                id,
+                info.node().serverId(),
+                info.node().name(),
+                solicited,
+                configured,
+                host,
+                port,
+                started(),
+                lastActivity(),
+                roundTripNanos(),
+                pendingBytes(),
+                session.inMessages(),
+                outMessages(),
+                session.inBytes(),
+                outBytes(),
+                interest.count(),
+                account == null ? "" : account,
+                session.compression().text(),
+                info.permissions(),
+                withInterest ? listInterest() : List.of());
+    }
+
+    private List<RouteInterest> listInterest() {
+        CompletableFuture<List<RouteInterest>> list = new CompletableFuture<>();
+        onLoop(() -> list.complete(interest.list()));
+        try {
+            return list.get(SNAPSHOT_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return List.of();
+        } catch (ExecutionException | TimeoutException _) {
+            // A loop that busy must not hold up monitoring.
+            return List.of();
+        }
+    }
+}

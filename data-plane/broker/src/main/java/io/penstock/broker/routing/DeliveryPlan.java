@@ -1,0 +1,203 @@
+package io.penstock.broker.routing;
+
+import io.penstock.broker.account.LocalAccount;
+import io.penstock.broker.cluster.RouteConnection;
+import io.penstock.broker.permission.DenyFilter;
+import io.penstock.protocol.SubjectTree;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Everything that is to be done with a message of one subject in one account, worked out once: denied subscriptions left
+ * out, shadows' subjects rewritten, other nodes named once however much they want.
+ */
+final class DeliveryPlan {
+    private static final Hop[] NO_HOPS = {};
+    private static final Group[] NO_GROUPS = {};
+    private static final Node[] NO_NODES = {};
+    static final DeliveryPlan NOWHERE = new DeliveryPlan(NO_HOPS, NO_GROUPS, NO_NODES);
+
+    final Hop[] plain;
+    final Group[] groups;
+    /** Other nodes that want it for themselves or for a queue group. */
+    final Node[] nodes;
+
+    private DeliveryPlan(Hop[] plain, Group[] groups, Node[] nodes) {
+        this.plain = plain;
+        this.groups = groups;
+        this.nodes = nodes;
+    }
+
+    /**
+     * One delivery.
+     *
+     * @param subject what the receiver is shown, null for the message's own
+     */
+    record Hop(SubscriptionEntry sub, byte[] subject) {}
+
+    /**
+     * Another node.
+     *
+     * @param plain whether it gets every message, and not only those of which a queue group's member is there
+     */
+    record Node(RouteConnection route, boolean plain) {}
+
+    /** A queue group: members here, and other nodes with members. */
+    static final class Group {
+        final byte[] name;
+        final Hop[] here;
+        /** Places in {@link DeliveryPlan#nodes}. */
+        final int[] elsewhere;
+        /** Members there, summed up to and with each. */
+        final int[] weights;
+
+        Group(byte[] name, Hop[] here, int[] elsewhere, int[] weights) {
+            this.name = name;
+            this.here = here;
+            this.elsewhere = elsewhere;
+            this.weights = weights;
+        }
+
+        int weight() {
+            return weights.length == 0 ? 0 : weights[weights.length - 1];
+        }
+    }
+
+    static DeliveryPlan of(
+            LocalAccount account, SubjectTree.Match<SubscriptionEntry> match, byte[] bytes, int offset, int length) {
+        if (match.isEmpty()) {
+            return NOWHERE;
+        }
+        if (match.plain().length == 1 && match.queues().length == 0 && takesAsItIs(account, match.plain()[0])) {
+            // An answer on its way to an inbox: each has a subject of its own, so no cache spares this.
+            return new DeliveryPlan(new Hop[] {new Hop(match.plain()[0], null)}, NO_GROUPS, NO_NODES);
+        }
+        String subject = new String(bytes, offset, length, StandardCharsets.ISO_8859_1);
+        Builder builder = new Builder(account, subject);
+        for (SubscriptionEntry sub : match.plain()) {
+            builder.plain(sub);
+        }
+        for (SubscriptionEntry[] members : match.queues()) {
+            for (SubscriptionEntry sub : members) {
+                builder.member(sub);
+            }
+        }
+        return builder.build();
+    }
+
+    private static boolean takesAsItIs(LocalAccount account, SubscriptionEntry sub) {
+        return sub.account == account && !sub.isRemote() && sub.original.filter == null && sub.rewrite == null;
+    }
+
+    /** Sorts subscriptions out. Groups of one name are one group, whatever their members' patterns. */
+    private static final class Builder {
+        private final LocalAccount account;
+        private final String subject;
+        private final List<Hop> plain = new ArrayList<>(4);
+        private final List<RouteConnection> routes = new ArrayList<>(2);
+        private final List<Boolean> wantsAll = new ArrayList<>(2);
+        private final Map<String, List<Hop>> here = new LinkedHashMap<>();
+        private final Map<String, int[]> elsewhere = new LinkedHashMap<>();
+
+        Builder(LocalAccount account, String subject) {
+            this.account = account;
+            this.subject = subject;
+        }
+
+        void plain(SubscriptionEntry sub) {
+            if (isKeptFrom(sub)) {
+                return;
+            }
+            if (sub.isRemote()) {
+                wantsAll.set(place(sub.route), true);
+                return;
+            }
+            plain.add(hop(sub));
+        }
+
+        void member(SubscriptionEntry sub) {
+            if (isKeptFrom(sub)) {
+                return;
+            }
+            if (sub.isRemote()) {
+                int place = place(sub.route);
+                int[] weights = elsewhere.getOrDefault(sub.queue, new int[0]);
+                int[] wider = java.util.Arrays.copyOf(weights, Math.max(weights.length, place + 1));
+                wider[place] += sub.weight();
+                elsewhere.put(sub.queue, wider);
+                return;
+            }
+            here.computeIfAbsent(sub.queue, key -> new ArrayList<>(4)).add(hop(sub));
+        }
+
+        private boolean isKeptFrom(SubscriptionEntry sub) {
+            DenyFilter filter = sub.original.filter;
+            // The account check stands here although the graph is the account's own: it costs nothing per message.
+            if (sub.account != account) {
+                return true;
+            }
+            // An importer's permissions speak of subjects as the importer sees them.
+            return filter != null && filter.denies(sub.rewrite == null ? subject : sub.rewrite.rewrite(subject));
+        }
+
+        private Hop hop(SubscriptionEntry sub) {
+            byte[] shown =
+                    sub.rewrite == null ? null : sub.rewrite.rewrite(subject).getBytes(StandardCharsets.ISO_8859_1);
+            return new Hop(sub, shown);
+        }
+
+        /** One place a node, even while two connections to it are there at once. */
+        private int place(RouteConnection route) {
+            String node = route.remote().node().name();
+            for (int i = 0; i < routes.size(); i++) {
+                if (routes.get(i).remote().node().name().equals(node)) {
+                    if (!route.isClosing()) {
+                        routes.set(i, route);
+                    }
+                    return i;
+                }
+            }
+            routes.add(route);
+            wantsAll.add(false);
+            return routes.size() - 1;
+        }
+
+        DeliveryPlan build() {
+            Node[] nodes = routes.isEmpty() ? NO_NODES : new Node[routes.size()];
+            for (int i = 0; i < nodes.length; i++) {
+                nodes[i] = new Node(routes.get(i), wantsAll.get(i));
+            }
+            List<Group> groups = new ArrayList<>(here.size());
+            here.forEach((name, hops) -> groups.add(group(name, hops, elsewhere.get(name))));
+            elsewhere.forEach((name, weights) -> {
+                if (!here.containsKey(name)) {
+                    groups.add(group(name, List.of(), weights));
+                }
+            });
+            return new DeliveryPlan(plain.toArray(NO_HOPS), groups.toArray(NO_GROUPS), nodes);
+        }
+
+        private static Group group(String name, List<Hop> hops, int[] byNode) {
+            int count = 0;
+            for (int i = 0; byNode != null && i < byNode.length; i++) {
+                count += byNode[i] > 0 ? 1 : 0;
+            }
+            int[] places = new int[count];
+            int[] sums = new int[count];
+            int sum = 0;
+            int at = 0;
+            for (int i = 0; byNode != null && i < byNode.length; i++) {
+                if (byNode[i] > 0) {
+                    sum += byNode[i];
+                    places[at] = i;
+                    sums[at] = sum;
+                    at++;
+                }
+            }
+            return new Group(name.getBytes(StandardCharsets.ISO_8859_1), hops.toArray(NO_HOPS), places, sums);
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** Writes protocol operations to the log, without secrets. */
+package io.penstock.broker.trace;

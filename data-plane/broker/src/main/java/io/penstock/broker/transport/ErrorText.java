@@ -1,0 +1,84 @@
+package io.penstock.broker.transport;
+
+import io.penstock.broker.internal.Restriction;
+import io.penstock.protocol.Subjects;
+import java.nio.charset.StandardCharsets;
+
+/** Texts of {@code -ERR}, as clients know them. */
+public final class ErrorText {
+    public static final String UNKNOWN_OPERATION = "Unknown Protocol Operation";
+    public static final String CONTROL_LINE = "maximum control line exceeded";
+    public static final String PAYLOAD = "Maximum Payload Violation";
+    public static final String CONNECTIONS = "maximum connections exceeded";
+    public static final String ACCOUNT_CONNECTIONS = "maximum account active connections exceeded";
+    public static final String SUBSCRIPTIONS = "maximum subscriptions exceeded";
+    public static final String AUTHENTICATION_TIMEOUT = "Authentication Timeout";
+    public static final String AUTHORIZATION = "Authorization Violation";
+    public static final String STALE = "Stale Connection";
+    public static final String TLS_REQUIRED = "Secure Connection - TLS Required";
+    public static final String CLIENT_PROTOCOL = "invalid client protocol";
+    public static final String NO_RESPONDERS = "no responders requires headers support";
+    public static final String INVALID_SUBJECT = "Invalid Subject";
+    public static final String INVALID_PUBLISH = "Invalid Publish Subject";
+    public static final String THROTTLED = "Connection throttling is active. Please try again later.";
+
+    public static final String ROUTE_PORT = "attempted to connect to route port";
+    public static final String DUPLICATE_ROUTE = "duplicate route";
+
+    private ErrorText() {}
+
+    public static byte[] line(String text) {
+        return ("-ERR '" + text + "'\r\n").getBytes(StandardCharsets.UTF_8);
+    }
+
+    public static String publishDenied(String subject) {
+        return "Permissions Violation for Publish to " + quote(subject);
+    }
+
+    public static String publishRestricted(String subject, Restriction restriction) {
+        return publishDenied(subject) + ": " + restriction.describe();
+    }
+
+    public static String suspended(Restriction restriction) {
+        return "Account Suspended: " + restriction.reason();
+    }
+
+    /** On a live connection nats.go closes for good after an unknown error, but reports this one and reconnects. */
+    public static String suspendedWhileConnected(Restriction restriction) {
+        return "Permissions Violation: " + suspended(restriction);
+    }
+
+    public static String replyDenied(String reply) {
+        return "Permissions Violation for Publish with Reply of " + quote(reply);
+    }
+
+    public static String subscribeDenied(String subject, String queue) {
+        String text = "Permissions Violation for Subscription to " + quote(subject);
+        return queue == null ? text : text + " using queue " + quote(queue);
+    }
+
+    public static String tooManyTokens(String subject) {
+        return subscribeDenied(subject, null) + ", too many tokens";
+    }
+
+    public static String subscriptionRemoved(String subject, String queue, String sid) {
+        return subscribeDenied(subject, queue) + " (sid " + quote(sid) + ")";
+    }
+
+    /** In double quotes; what would break a line or the quotes is escaped. */
+    private static String quote(String wire) {
+        String text = Subjects.toUtf8(wire);
+        StringBuilder out = new StringBuilder(text.length() + 2).append('"');
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c == '"' || c == '\\') {
+                out.append('\\').append(c);
+            } else if (c < ' ' || c == 0x7f) {
+                out.append(String.format("\\x%02x", (int) c));
+            } else {
+                out.append(c);
+            }
+        }
+        return out.append('"').toString();
+    }
+}

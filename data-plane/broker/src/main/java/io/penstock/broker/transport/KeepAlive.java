@@ -1,0 +1,97 @@
+package io.penstock.broker.transport;
+
+import io.netty.util.concurrent.ScheduledFuture;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Finds out whether the other side is still there, and how far away. A PING is spared when it sent something lately; one
+ * that left {@code pingMax} unanswered is closed. On the connection's loop.
+ */
+public final class KeepAlive {
+    private static final byte[] PING = "PING\r\n".getBytes(StandardCharsets.US_ASCII);
+    private static final long FIRST_AFTER = TimeUnit.SECONDS.toNanos(2);
+    private static final long ROUND_TRIP_STALE = TimeUnit.HOURS.toNanos(1);
+
+    private final SocketConnection connection;
+    private final long openedAt = System.nanoTime();
+    private long interval;
+    private int max;
+    private ScheduledFuture<?> timer;
+    private int unanswered;
+    private long sentAt;
+    private long measuredAt;
+    private volatile long roundTrip;
+
+    /** @param interval nanoseconds between PINGs */
+    KeepAlive(SocketConnection connection, long interval, int max) {
+        this.connection = connection;
+        this.interval = interval;
+        this.max = max;
+    }
+
+    void start() {
+        long first = Math.min(interval, FIRST_AFTER);
+        schedule(first + first / 100 * connection.lane.random(20));
+    }
+
+    /** The handshake is over: how long it took stands for the round trip until a PING is answered. */
+    public void greeted() {
+        if (roundTrip == 0) {
+            roundTrip = Math.max(1, System.nanoTime() - openedAt);
+        }
+    }
+
+    public void setInterval(long nanos) {
+        interval = nanos;
+        stop();
+        start();
+    }
+
+    public void setMax(int pings) {
+        max = pings;
+    }
+
+    private void schedule(long delay) {
+        timer = connection.lane.loop.schedule(this::fire, delay, TimeUnit.NANOSECONDS);
+    }
+
+    private void fire() {
+        if (connection.isClosing()) {
+            return;
+        }
+        long now = System.nanoTime();
+        boolean fresh = measuredAt != 0 && now - measuredAt < ROUND_TRIP_STALE;
+        boolean heard = now - connection.lastHeard() < interval;
+        if (!(heard && fresh) && connection.isReadyForPing()) {
+            if (unanswered >= max) {
+                connection.stale();
+                return;
+            }
+            unanswered++;
+            sentAt = now;
+            connection.send(PING);
+        }
+        schedule(interval);
+    }
+
+    public void answered() {
+        unanswered = 0;
+        if (sentAt != 0) {
+            long now = System.nanoTime();
+            roundTrip = Math.max(1, now - sentAt);
+            measuredAt = now;
+            sentAt = 0;
+        }
+    }
+
+    long roundTripNanos() {
+        return roundTrip;
+    }
+
+    void stop() {
+        if (timer != null) {
+            timer.cancel(false);
+        }
+    }
+}

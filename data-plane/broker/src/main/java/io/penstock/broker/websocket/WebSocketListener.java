@@ -1,0 +1,254 @@
+package io.penstock.broker.websocket;
+
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
+import io.netty.handler.codec.http.FullHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponseStatus;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http.websocketx.WebSocket13FrameEncoder;
+import io.netty.handler.codec.http.websocketx.extensions.WebSocketExtensionData;
+import io.netty.handler.codec.http.websocketx.extensions.WebSocketExtensionFilter;
+import io.netty.handler.codec.http.websocketx.extensions.WebSocketExtensionFilterProvider;
+import io.netty.handler.codec.http.websocketx.extensions.WebSocketServerExtension;
+import io.netty.handler.codec.http.websocketx.extensions.compression.PerMessageDeflateServerExtensionHandshaker;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.util.NetUtil;
+import io.penstock.broker.ClosedReason;
+import io.penstock.broker.ConnectionInfo;
+import io.penstock.broker.ConnectionKind;
+import io.penstock.broker.ConnectionType;
+import io.penstock.broker.client.ClientConnection;
+import io.penstock.broker.client.ClientInput;
+import io.penstock.broker.client.ClientListener;
+import io.penstock.broker.client.CookieCredentials;
+import io.penstock.broker.client.TlsStart;
+import io.penstock.broker.node.BrokerNode;
+import io.penstock.broker.options.WebSocketOptions;
+import io.penstock.broker.transport.LoopLane;
+import io.penstock.broker.transport.TlsContexts;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Takes WebSocket connections of clients into the broker. On the connections' loops. */
+public final class WebSocketListener {
+    private static final Logger LOG = LoggerFactory.getLogger(WebSocketListener.class);
+    private static final String DEFLATE = "permessage-deflate";
+    private static final String DEFLATE_ANSWER =
+            "permessage-deflate; server_no_context_takeover; client_no_context_takeover";
+    /** Smaller messages are not worth compressing. */
+    private static final int COMPRESSED_FROM = 65;
+
+    private static final int MAX_FRAME = 64 * 1024 * 1024;
+    private static final String NO_MASKING = "Nats-No-Masking";
+
+    private final BrokerNode engine;
+
+    public WebSocketListener(BrokerNode engine) {
+        this.engine = engine;
+    }
+
+    public void accept(Channel channel, LoopLane lane) {
+        ClientListener.tune(channel);
+        WebSocketOptions options = engine.options().webSocket();
+        ChannelPipeline pipeline = channel.pipeline();
+        TlsContexts tls = engine.webSocketTls();
+        if (tls != null) {
+            pipeline.addFirst("tls", tls.handler());
+        }
+        pipeline.addLast("http", new HttpServerCodec(WebSocketUpgrade.MAX_REQUEST, WebSocketUpgrade.MAX_REQUEST, 8192));
+        InetSocketAddress peer = (InetSocketAddress) channel.remoteAddress();
+        Upgrade upgrade = new Upgrade(lane, options, tls, peer);
+        pipeline.addLast("upgrade", upgrade);
+        var _ = lane.loop.schedule(
+                () -> {
+                    if (!upgrade.done) {
+                        var _ = channel.close();
+                    }
+                },
+                options.handshakeTimeout().toMillis(),
+                TimeUnit.MILLISECONDS);
+    }
+
+    /** Waits for the request, answers it, and makes room for the protocol. */
+    private final class Upgrade extends SimpleChannelInboundHandler<HttpObject> {
+        private final LoopLane lane;
+        private final WebSocketOptions options;
+        private final TlsContexts tls;
+        private final InetSocketAddress peer;
+        private HttpRequest request;
+        private InetAddress client;
+        private boolean done;
+
+        private Upgrade(LoopLane lane, WebSocketOptions options, TlsContexts tls, InetSocketAddress peer) {
+            this.lane = lane;
+            this.options = options;
+            this.tls = tls;
+            this.peer = peer;
+        }
+
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, HttpObject message) {
+            if (message instanceof HttpRequest head && !done) {
+                request = head;
+                WebSocketUpgrade.Refusal refusal = check();
+                if (refusal != null) {
+                    refuse(context, refusal);
+                }
+            }
+            if (message instanceof LastHttpContent && !done) {
+                done = true;
+                upgrade(context);
+            }
+        }
+
+        private WebSocketUpgrade.Refusal check() {
+            WebSocketUpgrade.Refusal refusal = WebSocketUpgrade.check(request, options, tls != null);
+            if (refusal != null) {
+                return refusal;
+            }
+            client = options.trustedProxies()
+                    .client(peer.getAddress(), request.headers().getAll(WebSocketUpgrade.FORWARDED_FOR));
+            return client != null
+                    ? null
+                    : new WebSocketUpgrade.Refusal(
+                            HttpResponseStatus.BAD_REQUEST, "X-Forwarded-For of a trusted proxy is no IP address");
+        }
+
+        private void refuse(ChannelHandlerContext context, WebSocketUpgrade.Refusal refusal) {
+            done = true;
+            LOG.error("{} - websocket handshake error: {}", NetUtil.toSocketAddressString(peer), refusal.text());
+            FullHttpResponse response = new DefaultFullHttpResponse(
+                    HttpVersion.HTTP_1_1,
+                    refusal.status(),
+                    Unpooled.copiedBuffer(refusal.status().reasonPhrase() + "\n", StandardCharsets.UTF_8));
+            response.headers()
+                    .set("Sec-Websocket-Version", "13")
+                    .set("Content-Type", "text/plain; charset=utf-8")
+                    .set("Content-Length", response.content().readableBytes())
+                    .set("Connection", "close");
+            context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+        }
+
+        private void upgrade(ChannelHandlerContext context) {
+            HttpHeaders headers = request.headers();
+            boolean compressed = options.compression() && WebSocketUpgrade.offersCompression(headers);
+            boolean masked = !"true".equals(headers.get(NO_MASKING));
+            FullHttpResponse response = new DefaultFullHttpResponse(
+                    HttpVersion.HTTP_1_1, HttpResponseStatus.SWITCHING_PROTOCOLS, Unpooled.EMPTY_BUFFER);
+            response.headers()
+                    .set("Upgrade", "websocket")
+                    .set("Connection", "Upgrade")
+                    .set(
+                            "Sec-WebSocket-Accept",
+                            WebSocketUpgrade.accept(headers.get(HttpHeaderNames.SEC_WEBSOCKET_KEY)));
+            if (compressed) {
+                response.headers().set("Sec-WebSocket-Extensions", DEFLATE_ANSWER);
+            }
+            if (!masked) {
+                response.headers().set(NO_MASKING, "true");
+            }
+            options.headers().forEach((name, value) -> response.headers().set(name, value));
+            var _ = context.writeAndFlush(response);
+            begin(context.channel(), headers, masked, compressed);
+        }
+
+        private void begin(Channel channel, HttpHeaders headers, boolean masked, boolean compressed) {
+            ChannelPipeline pipeline = channel.pipeline();
+            ClientConnection connection = new ClientConnection(engine, lane, channel, describe(pipeline));
+            if (client.equals(peer.getAddress())) {
+                connection.setForwardedFor(WebSocketUpgrade.claimedAddress(headers));
+            }
+            Map<String, String> cookies = WebSocketUpgrade.cookies(headers);
+            connection.setCookies(new CookieCredentials(
+                    cookie(cookies, options.jwtCookie()),
+                    cookie(cookies, options.userCookie()),
+                    cookie(cookies, options.passCookie()),
+                    cookie(cookies, options.tokenCookie())));
+            pipeline.addLast("ws-encoder", new WebSocket13FrameEncoder(false));
+            if (compressed) {
+                pipeline.addLast("ws-deflate", deflate().newExtensionEncoder());
+            }
+            boolean browser = headers.get(HttpHeaderNames.USER_AGENT, "").startsWith("Mozilla/");
+            WebSocketFraming framing = new WebSocketFraming(
+                    connection, browser ? WebSocketFraming.BROWSER_FRAME : MAX_FRAME, masked, compressed);
+            pipeline.addLast("framing", framing);
+            pipeline.addLast("client", new ClientInput(connection));
+            connection.setFraming(framing);
+            // The scheduled time-out keeps this handler, and with it the request, for a while.
+            request = null;
+            pipeline.remove(this);
+            HttpServerCodec http = pipeline.get(HttpServerCodec.class);
+            http.removeOutboundHandler();
+            if (tls != null && !tls.isPinned(connection.info().peerCertificates())) {
+                engine.log(connection, "the client's certificate is not pinned: {}", "pinned_certs");
+                connection.close(ClosedReason.TLS_HANDSHAKE_FAILURE);
+            } else if (engine.admit(connection)) {
+                connection.session.start();
+            }
+            // Last: what the codec has read beyond the request goes to the handlers that stand behind it now.
+            pipeline.remove(http);
+        }
+
+        private ConnectionInfo describe(ChannelPipeline pipeline) {
+            ConnectionInfo info = new ConnectionInfo(
+                    engine.nextId(),
+                    ConnectionKind.CLIENT,
+                    ConnectionType.WEBSOCKET,
+                    client.getHostAddress(),
+                    peer.getPort(),
+                    engine.newNonce(),
+                    false,
+                    null,
+                    null,
+                    List.of(),
+                    options.noAuthUser());
+            return tls == null
+                    ? info
+                    : TlsStart.encrypted(
+                            info, pipeline.get(SslHandler.class).engine().getSession());
+        }
+
+        private static WebSocketServerExtension deflate() {
+            WebSocketExtensionFilterProvider filters = new WebSocketExtensionFilterProvider() {
+                @Override
+                public WebSocketExtensionFilter encoderFilter() {
+                    return frame -> frame.content().readableBytes() < COMPRESSED_FROM;
+                }
+
+                @Override
+                public WebSocketExtensionFilter decoderFilter() {
+                    return WebSocketExtensionFilter.NEVER_SKIP;
+                }
+            };
+            return new PerMessageDeflateServerExtensionHandshaker(6, false, 15, true, true, 15, 8, filters, MAX_FRAME)
+                    .handshakeExtension(new WebSocketExtensionData(
+                            DEFLATE, Map.of("server_no_context_takeover", "", "client_no_context_takeover", "")));
+        }
+
+        private static String cookie(Map<String, String> cookies, String name) {
+            return name == null ? null : cookies.get(name);
+        }
+
+        @Override
+        public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+            var _ = context.close();
+        }
+    }
+}

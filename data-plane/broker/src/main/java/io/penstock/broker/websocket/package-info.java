@@ -1,0 +1,2 @@
+/** Carries the client protocol over WebSocket. */
+package io.penstock.broker.websocket;
