@@ -5,11 +5,11 @@ import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.MessageTarget;
 import io.penstock.broker.Subscription;
 import io.penstock.broker.internal.InternalClient;
-import io.penstock.broker.node.BrokerNode;
 import io.penstock.broker.options.TraceOptions;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.Origin;
 import io.penstock.broker.routing.Router;
+import io.penstock.broker.routing.SubscriptionTarget;
 import io.penstock.broker.trace.ProtocolTrace;
 import io.penstock.broker.transport.Lane;
 import io.penstock.broker.transport.Lanes;
@@ -19,14 +19,14 @@ import io.penstock.protocol.Subjects;
 final class AccountClient implements InternalClient {
     private static final String JETSTREAM_PREFIX = "$JS.";
 
-    private final BrokerNode engine;
+    private final AccountContext context;
     private final Lanes lanes;
     private final LocalAccount account;
-    private final Origin origin;
+    private final Origin.Internal origin;
 
-    AccountClient(BrokerNode engine, LocalAccount account, Origin origin) {
-        this.engine = engine;
-        this.lanes = engine.lanes();
+    AccountClient(AccountContext context, LocalAccount account, Origin.Internal origin) {
+        this.context = context;
+        this.lanes = context.routers().lanes();
         this.account = account;
         this.origin = origin;
     }
@@ -49,8 +49,8 @@ final class AccountClient implements InternalClient {
         };
         // Streams take in what the account imports; JetStream's own requests stay in the account.
         boolean listed = origin.kind() == ConnectionKind.JETSTREAM && !pattern.startsWith(JETSTREAM_PREFIX);
-        Subscription subscription =
-                listed ? account.subscribeListed(pattern, queue, target) : account.subscribe(pattern, queue, target);
+        Subscription subscription = account.subscribe(
+                pattern, queue, target, listed ? SubscriptionTarget.Scope.IMPORTS : SubscriptionTarget.Scope.CLUSTER);
         return subscription::remove;
     }
 
@@ -76,7 +76,7 @@ final class AccountClient implements InternalClient {
 
     @Override
     public void publishSystemEvent(String suffix, byte[] payload) {
-        Account system = engine.registry().system();
+        Account system = context.system().get();
         if (system != null) {
             String subject = "$SYS.ACCOUNT." + Subjects.fromUtf8(account.name()) + "." + suffix;
             system.internalClient(origin.kind()).publish(subject, null, new byte[0], payload);
@@ -84,22 +84,26 @@ final class AccountClient implements InternalClient {
     }
 
     private int route(Lane lane, String route, String shown, String reply, byte[] headers, byte[] payload) {
-        Envelope message = lane.begin();
+        Router router = context.routers().of(lane);
+        Envelope message = router.begin();
         if (message == null) {
             return 0;
         }
         try {
-            message.fromServer(origin, account, route, reply, headers, payload);
+            message.open(origin, account);
+            message.setSubject(route);
+            message.setReply(reply);
+            message.content().set(headers, payload);
             if (shown != null) {
                 message.show(shown);
             }
-            TraceOptions trace = engine.options().trace();
+            TraceOptions trace = context.node().options().trace();
             if (trace.system()) {
-                ProtocolTrace.published(trace, message);
+                ProtocolTrace.published(trace, origin.kind(), message);
             }
-            return Router.route(lane, message);
+            return router.route(message);
         } finally {
-            lane.end(message);
+            router.end(message);
         }
     }
 
@@ -110,12 +114,12 @@ final class AccountClient implements InternalClient {
 
     @Override
     public boolean hasSubscription(String subject) {
-        return account.hasSubscription(subject);
+        return account.graph().hasSubscription(subject);
     }
 
     @Override
     public InternalSubscription watchInterest(String subject, InterestWatcher watcher) {
-        return account.watches().watch(subject, watcher);
+        return account.graph().watch(subject, watcher);
     }
 
     @Override

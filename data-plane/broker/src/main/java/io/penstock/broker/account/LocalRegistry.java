@@ -5,12 +5,13 @@ import io.penstock.broker.AccountRegistry;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.Connection;
 import io.penstock.broker.ConnectionKind;
+import io.penstock.broker.context.EventListeners;
+import io.penstock.broker.context.NodeState;
 import io.penstock.broker.internal.AccountListener;
 import io.penstock.broker.internal.JetStreamLimits;
-import io.penstock.broker.node.BrokerNode;
+import io.penstock.broker.routing.Routers;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,29 +20,37 @@ import java.util.function.Consumer;
 
 /** The accounts of one broker. */
 public final class LocalRegistry implements AccountRegistry {
-    private final BrokerNode engine;
+    private final AccountContext context;
     private final Map<String, LocalAccount> accounts = new ConcurrentHashMap<>();
-    private final List<AccountListener> listeners = new CopyOnWriteArrayList<>();
+
     private final List<Consumer<Account>> removalListeners = new CopyOnWriteArrayList<>();
     private volatile LocalAccount system;
 
-    public LocalRegistry(BrokerNode engine) {
-        this.engine = engine;
+    /** Null on a node that stands alone; set before there is an account. */
+    private volatile ClusterInterest cluster;
+
+    public LocalRegistry(NodeState node, EventListeners events, Routers routers, JetStreamListeners jetStream) {
+        this.context = new AccountContext(node, events, routers, jetStream, this::system);
     }
 
-    /** Makes the accounts every server has. */
-    public void begin() {
+    /**
+     * Makes the accounts every server has.
+     *
+     * @param interest null on a node that stands alone
+     */
+    public void begin(ClusterInterest interest) {
+        cluster = interest;
         getOrCreate(GLOBAL);
         setSystem(SYSTEM);
     }
 
     @Override
-    public Account find(String name) {
+    public LocalAccount find(String name) {
         return accounts.get(name);
     }
 
     @Override
-    public Account getOrCreate(String name) {
+    public LocalAccount getOrCreate(String name) {
         return account(name);
     }
 
@@ -50,13 +59,13 @@ public final class LocalRegistry implements AccountRegistry {
         if (known != null) {
             return known;
         }
-        LocalAccount made = new LocalAccount(engine, name);
+        LocalAccount made = new LocalAccount(context, name, cluster);
         LocalAccount before = accounts.putIfAbsent(name, made);
         if (before != null) {
             return before;
         }
-        if (engine.mesh() != null) {
-            engine.mesh().accountCreated(made);
+        if (cluster != null) {
+            cluster.accountCreated(made);
         }
         return made;
     }
@@ -107,7 +116,7 @@ public final class LocalRegistry implements AccountRegistry {
 
     @Override
     public void addListener(AccountListener listener) {
-        listeners.add(listener);
+        context.jetStream().add(listener);
         for (LocalAccount account : accounts.values()) {
             JetStreamLimits limits = account.jetStream();
             if (limits != null) {
@@ -118,30 +127,6 @@ public final class LocalRegistry implements AccountRegistry {
 
     @Override
     public void removeListener(AccountListener listener) {
-        listeners.remove(listener);
-    }
-
-    void enabled(LocalAccount account, JetStreamLimits limits) {
-        for (AccountListener listener : listeners) {
-            listener.accountEnabled(account.name(), account.internalClient(ConnectionKind.JETSTREAM), limits);
-        }
-    }
-
-    void disabled(LocalAccount account) {
-        for (AccountListener listener : listeners) {
-            listener.accountDisabled(account.name());
-        }
-    }
-
-    public void publishRestricted(LocalAccount account, String subject, String reply) {
-        for (AccountListener listener : listeners) {
-            listener.publishRestricted(account.name(), subject, reply);
-        }
-    }
-
-    /** As {@link AccountListener#refusal}; null on a server without JetStream. */
-    public byte[] refusal(String subject) {
-        Iterator<AccountListener> all = listeners.iterator();
-        return all.hasNext() ? all.next().refusal(subject) : null;
+        context.jetStream().remove(listener);
     }
 }

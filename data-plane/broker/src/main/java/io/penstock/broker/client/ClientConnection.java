@@ -4,35 +4,51 @@ import io.netty.channel.Channel;
 import io.penstock.broker.Account;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.ConnectRequest;
-import io.penstock.broker.Connection;
 import io.penstock.broker.ConnectionInfo;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.ConnectionType;
 import io.penstock.broker.Identity;
 import io.penstock.broker.Subscription;
 import io.penstock.broker.UserLimits;
+import io.penstock.broker.account.BoundConnection;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.internal.MessageOrigin;
-import io.penstock.broker.node.BrokerNode;
 import io.penstock.broker.options.TraceOptions;
 import io.penstock.broker.permission.Permissions;
+import io.penstock.broker.routing.AccountLane;
+import io.penstock.broker.routing.ClientEndpoint;
+import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.SubscriptionEntry;
+import io.penstock.broker.routing.SubscriptionTarget;
 import io.penstock.broker.trace.ProtocolTrace;
 import io.penstock.broker.transport.ErrorText;
+import io.penstock.broker.transport.Lane;
 import io.penstock.broker.transport.LoopLane;
+import io.penstock.broker.transport.Outbox;
+import io.penstock.broker.transport.Slice;
 import io.penstock.broker.transport.SocketConnection;
 import io.penstock.broker.transport.Transfer;
-import io.penstock.broker.websocket.WebSocketFraming;
-import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One client, from accept to close. The protocol itself is in {@link ClientSession}. */
-public final class ClientConnection extends SocketConnection implements Connection {
+public final class ClientConnection extends SocketConnection implements ClientEndpoint, BoundConnection {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
+
+    final ClientContext context;
     public final ClientSession session;
 
     /** Written by the loop before the connection is in any graph; read by all lanes. */
-    public boolean echo = true;
+    boolean echo = true;
+
+    /** Whether it takes header blocks; written and read as {@link #echo} is. */
+    boolean headers;
+
+    /** Whether it must be told which reply subjects it was given. */
+    volatile boolean tracksReplies;
 
     /** Null while nothing is traced. Written by the loop; lanes may see a change a moment later. */
     public ProtocolTrace trace;
@@ -41,17 +57,18 @@ public final class ClientConnection extends SocketConnection implements Connecti
     private volatile String forwardedFor;
 
     private volatile ConnectionInfo info;
-    private volatile WebSocketFraming framing;
+    private Consumer<ClosedReason> farewell = reason -> {};
     private ClientInput input;
     private CookieCredentials cookies = CookieCredentials.NONE;
 
-    public ClientConnection(BrokerNode engine, LoopLane lane, Channel channel, ConnectionInfo info) {
+    public ClientConnection(ClientContext context, LoopLane lane, Channel channel, ConnectionInfo info) {
         super(
-                engine,
+                context.routers().lanes(),
                 lane,
                 channel,
-                engine.pingInterval(info.type()).toNanos(),
-                engine.options().pingMax());
+                context.pingInterval(info.type()).toNanos(),
+                context.options().pingMax());
+        this.context = context;
         this.info = info;
         this.label = ConnectionLabel.of(info);
         this.session = new ClientSession(this);
@@ -60,13 +77,13 @@ public final class ClientConnection extends SocketConnection implements Connecti
     }
 
     /** Takes over options that may change while it lives. */
-    public void applyOptions() {
-        backpressure.apply(engine.options().maxPending());
+    void applyOptions() {
+        backpressure.apply(context.options().maxPending(), context.options().noFastProducerStall());
     }
 
     /** On the loop. */
-    public void applyTrace() {
-        TraceOptions wanted = engine.options().trace();
+    void applyTrace() {
+        TraceOptions wanted = context.options().trace();
         trace = wanted.clients() ? new ProtocolTrace(wanted, this::label) : null;
         session.parser().setTap(trace);
     }
@@ -114,8 +131,9 @@ public final class ClientConnection extends SocketConnection implements Connecti
         label = ConnectionLabel.of(changed);
     }
 
-    public void setFraming(WebSocketFraming webSocket) {
-        framing = webSocket;
+    /** Sets what writes the transport's own last frame; on the loop. */
+    public void setFarewell(Consumer<ClosedReason> writer) {
+        farewell = writer;
     }
 
     @Override
@@ -124,8 +142,48 @@ public final class ClientConnection extends SocketConnection implements Connecti
     }
 
     @Override
-    public LocalAccount boundAccount() {
-        return session.account();
+    protected void countOutput(Lane from, int messages, long bytes) {
+        LocalAccount account = session.account();
+        if (account != null) {
+            AccountLane counters = account.graph().lane(from);
+            counters.outMessages += messages;
+            counters.outBytes += bytes;
+        }
+    }
+
+    @Override
+    protected void stalled() {
+        context.clients().counters().stalledClients.increment();
+    }
+
+    @Override
+    public boolean livesOn(Lane other) {
+        return other == lane;
+    }
+
+    @Override
+    public boolean echoes() {
+        return echo;
+    }
+
+    @Override
+    public void deliver(Lane from, Envelope message, SubscriptionTarget.Client subscription, Slice subject) {
+        Outbox outbox = from.outbox(this);
+        if (tracksReplies && !message.replySlice().isEmpty()) {
+            outbox.addReply(message.reply());
+        }
+        ClientEncoder.write(outbox, message, subject, subscription.sidField(), headers);
+        ProtocolTrace tracing = trace;
+        if (tracing != null) {
+            tracing.delivered(message, headers, subscription.sid(), subject);
+        }
+    }
+
+    /** Writes a debug line under the connection's label; {@code text} has one placeholder. */
+    public void log(String text, Object detail) {
+        if (LOG.isDebugEnabled()) {
+            LOG.debug("{} - " + text, label(), detail);
+        }
     }
 
     @Override
@@ -137,32 +195,29 @@ public final class ClientConnection extends SocketConnection implements Connecti
 
     @Override
     public long writeDeadlineNanos() {
-        return engine.options().writeDeadline().toNanos();
+        return context.options().writeDeadline().toNanos();
     }
 
     @Override
     public void reportSlow(ClosedReason reason) {
-        engine.slowConsumer(this, reason);
+        context.clients().slowConsumer(this, reason);
     }
 
     @Override
     public void stale() {
-        engine.counters().staleConnections.increment();
+        context.clients().counters().staleConnections.increment();
         close(ClosedReason.STALE_CONNECTION, ErrorText.STALE);
     }
 
     @Override
     public void stopped(ClosedReason reason) {
         session.stop();
-        engine.ended(this, reason);
+        context.clients().ended(this, reason);
     }
 
     @Override
     public void writeFarewell(ClosedReason reason) {
-        WebSocketFraming webSocket = framing;
-        if (webSocket != null) {
-            webSocket.writeClose(reason);
-        }
+        farewell.accept(reason);
     }
 
     @Override
@@ -170,6 +225,7 @@ public final class ClientConnection extends SocketConnection implements Connecti
         return info.tls();
     }
 
+    @Override
     public void forget(SubscriptionEntry sub) {
         onLoop(() -> session.forget(sub));
     }
@@ -286,7 +342,18 @@ public final class ClientConnection extends SocketConnection implements Connecti
         onLoop(() -> session.sendInfo(true));
     }
 
-    public void setPingInterval(Duration interval) {
-        onLoop(() -> keepAlive().setInterval(interval.toNanos()));
+    @Override
+    public void accountLimitsChanged() {
+        onLoop(() -> session.refreshLimits(true));
+    }
+
+    /** Takes over the node's options after a reload. */
+    void reload() {
+        applyOptions();
+        onLoop(() -> {
+            applyTrace();
+            session.refreshLimits(true);
+            keepAlive().setInterval(context.pingInterval(type()).toNanos());
+        });
     }
 }

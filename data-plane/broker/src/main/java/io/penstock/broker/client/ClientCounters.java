@@ -7,7 +7,7 @@ public final class ClientCounters {
     public final LongAdder totalConnections = new LongAdder();
     public final LongAdder slowPending = new LongAdder();
     public final LongAdder slowDeadline = new LongAdder();
-    final LongAdder staleConnections = new LongAdder();
+    public final LongAdder staleConnections = new LongAdder();
     public final LongAdder stalledClients = new LongAdder();
     public final LongAdder authenticationErrors = new LongAdder();
 }

@@ -76,7 +76,7 @@ public final class ClientInput extends InputHandler {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        connection.engine.log(connection, "connection failed: {}", cause.toString());
+        connection.log("connection failed: {}", cause.toString());
         connection.lost(
                 cause instanceof DecoderException ? ClosedReason.TLS_HANDSHAKE_FAILURE : ClosedReason.READ_ERROR);
         var _ = context.close();

@@ -1,14 +1,11 @@
 package io.penstock.broker.client;
 
-import io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.netty.channel.Channel;
-import io.netty.channel.WriteBufferWaterMark;
 import io.penstock.broker.ConnectionInfo;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.ConnectionType;
-import io.penstock.broker.node.BrokerNode;
 import io.penstock.broker.tls.TlsOptions;
-import io.penstock.broker.transport.Lane;
+import io.penstock.broker.transport.ChannelSettings;
 import io.penstock.broker.transport.LoopLane;
 import io.penstock.broker.transport.TlsContexts;
 import java.net.InetSocketAddress;
@@ -17,45 +14,34 @@ import java.util.concurrent.TimeUnit;
 
 /** Takes TCP connections of clients into the broker. On the connections' loops. */
 public final class ClientListener {
-    private static final WriteBufferWaterMark WATERMARK = new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
 
-    /** More would only let what was read grow cold before it is written. */
-    private static final int READS_PER_BURST = 4;
+    private final ClientContext context;
 
-    private final BrokerNode engine;
-
-    public ClientListener(BrokerNode engine) {
-        this.engine = engine;
-    }
-
-    public static void tune(Channel channel) {
-        channel.config().setWriteBufferWaterMark(WATERMARK);
-        channel.config()
-                .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(512, 2048, Lane.LARGE_BLOCK)
-                        .maxMessagesPerRead(READS_PER_BURST));
+    public ClientListener(ClientContext context) {
+        this.context = context;
     }
 
     public void accept(Channel channel, LoopLane lane) {
-        tune(channel);
+        ChannelSettings.apply(channel);
         InetSocketAddress peer = (InetSocketAddress) channel.remoteAddress();
         ConnectionInfo info = new ConnectionInfo(
-                engine.nextId(),
+                context.node().nextId(),
                 ConnectionKind.CLIENT,
                 ConnectionType.STANDARD,
                 peer.getAddress().getHostAddress(),
                 peer.getPort(),
-                engine.newNonce(),
+                context.access().newNonce(),
                 false,
                 null,
                 null,
                 List.of(),
                 null);
-        ClientConnection connection = new ClientConnection(engine, lane, channel, info);
+        ClientConnection connection = new ClientConnection(context, lane, channel, info);
         channel.pipeline().addLast("client", new ClientInput(connection));
-        if (!engine.admit(connection)) {
+        if (!context.clients().admit(connection)) {
             return;
         }
-        TlsContexts tls = engine.clientTls();
+        TlsContexts tls = context.access().clientTls();
         if (tls == null) {
             connection.session.start();
         } else {
@@ -65,7 +51,7 @@ public final class ClientListener {
 
     private void startTls(ClientConnection connection, TlsContexts tls) {
         TlsOptions options = tls.options();
-        boolean plainAllowed = engine.options().allowNonTls();
+        boolean plainAllowed = context.options().allowNonTls();
         ClientSession session = connection.session;
         if (options.handshakeFirst() && options.handshakeFirstFallback().isZero()) {
             TlsStart start = install(connection, tls, false, session::start);

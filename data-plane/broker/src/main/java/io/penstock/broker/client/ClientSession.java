@@ -12,7 +12,6 @@ import io.penstock.broker.UserLimits;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.broker.internal.Restriction;
-import io.penstock.broker.node.BrokerNode;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.routing.SubscriptionEntry;
 import io.penstock.broker.transport.ErrorText;
@@ -49,7 +48,7 @@ public final class ClientSession implements ProtocolSink {
     }
 
     private final ClientConnection connection;
-    private final BrokerNode engine;
+    private final ClientContext context;
     private final ProtocolParser parser;
     private final ConnectionSubscriptions subscriptions;
     private final Publisher publisher;
@@ -71,9 +70,9 @@ public final class ClientSession implements ProtocolSink {
 
     ClientSession(ClientConnection connection) {
         this.connection = connection;
-        this.engine = connection.engine;
-        this.maxPayload = engine.options().maxPayload();
-        this.parser = new ProtocolParser(this, engine.options().maxControlLine(), maxPayload);
+        this.context = connection.context;
+        this.maxPayload = context.options().maxPayload();
+        this.parser = new ProtocolParser(this, context.options().maxControlLine(), maxPayload);
         this.subscriptions = new ConnectionSubscriptions(connection);
         this.publisher = new Publisher(connection);
         parser.setAwaitingConnect(true);
@@ -91,8 +90,8 @@ public final class ClientSession implements ProtocolSink {
 
     /** Begins to wait for CONNECT, after INFO and TLS. */
     void awaitConnect() {
-        if (engine.authenticator().announcesAuthentication(connection.type())) {
-            Duration timeout = engine.authTimeout(connection.type());
+        if (context.access().authenticator().announcesAuthentication(connection.type())) {
+            Duration timeout = context.authTimeout(connection.type());
             authTimer = connection.lane.loop.schedule(this::connectOverdue, timeout.toNanos(), TimeUnit.NANOSECONDS);
         }
         connection.startKeepAlive();
@@ -106,11 +105,12 @@ public final class ClientSession implements ProtocolSink {
                 TimeUnit.MILLISECONDS);
     }
 
-    public void sendInfo(boolean lameDuck) {
+    void sendInfo(boolean lameDuck) {
         if (stage == Stage.CONNECTED && request.protocol() < 1) {
             return;
         }
-        connection.send(engine.info(connection, maxPayload, lameDuck || engine.isLameDuck(), null));
+        connection.send(context.serverInfo()
+                .line(connection, maxPayload, lameDuck || context.node().isLameDuck(), null));
     }
 
     /** Where else it can connect has changed. */
@@ -124,7 +124,7 @@ public final class ClientSession implements ProtocolSink {
 
     @Override
     public void onImplicitConnect() {
-        if (!engine.authenticator().acceptsImplicit(connection.type())) {
+        if (!context.access().authenticator().acceptsImplicit(connection.type())) {
             refuse(AuthResult.violation("another operation came before CONNECT"));
             return;
         }
@@ -138,7 +138,7 @@ public final class ClientSession implements ProtocolSink {
         try {
             read = ConnectJson.read(bytes, offset, length);
         } catch (IOException e) {
-            engine.log(connection, "CONNECT cannot be read: {}", e.getMessage());
+            connection.log("CONNECT cannot be read: {}", e.getMessage());
             connection.close(ClosedReason.PROTOCOL_VIOLATION);
             return;
         }
@@ -162,7 +162,7 @@ public final class ClientSession implements ProtocolSink {
             authTimer.cancel(false);
         }
         Thread loop = Thread.currentThread();
-        engine.authenticator().authenticate(read, connection.info(), answer -> {
+        context.access().authenticator().authenticate(read, connection.info(), answer -> {
             if (Thread.currentThread() == loop) {
                 authenticated(answer);
             } else {
@@ -193,7 +193,7 @@ public final class ClientSession implements ProtocolSink {
     }
 
     private void refuse(AuthResult.Rejected rejected) {
-        engine.authenticationFailed(connection, rejected);
+        context.clients().authenticationFailed(connection, rejected);
         connection.close(rejected.reason(), rejected.error());
     }
 
@@ -213,7 +213,7 @@ public final class ClientSession implements ProtocolSink {
         account = bound;
         stage = Stage.CONNECTED;
         connection.echo = request.echo();
-        connection.headers = request.headers() && engine.options().headers();
+        connection.headers = request.headers() && context.options().headers();
         parser.setHeadersAllowed(connection.headers);
         permissions = accepted.permissions();
         connection.tracksReplies = permissions.responses() != null;
@@ -221,7 +221,7 @@ public final class ClientSession implements ProtocolSink {
         limits = accepted.limits();
         refreshLimits(false);
         scheduleExpiry();
-        engine.connected(connection);
+        context.clients().connected(connection);
         if (refuseCapabilities()) {
             return;
         }
@@ -247,7 +247,8 @@ public final class ClientSession implements ProtocolSink {
         connection.send(PONG);
         if (!connectInfoSent && stage == Stage.CONNECTED && request.protocol() >= 1) {
             connectInfoSent = true;
-            connection.send(engine.info(connection, maxPayload, engine.isLameDuck(), account));
+            connection.send(context.serverInfo()
+                    .line(connection, maxPayload, context.node().isLameDuck(), account));
         }
     }
 
@@ -329,21 +330,21 @@ public final class ClientSession implements ProtocolSink {
     }
 
     /** Works out the limits from those of user, account and server. */
-    public void refreshLimits(boolean announce) {
+    void refreshLimits(boolean announce) {
         LocalAccount bound = account;
         if (bound == null || stage != Stage.CONNECTED) {
             return;
         }
         long payload = lowest(
                 lowest(limits.maxPayload(), bound.limits().maxPayload()),
-                engine.options().maxPayload());
-        int serverSubscriptions = engine.options().maxSubscriptions();
+                context.options().maxPayload());
+        int serverSubscriptions = context.options().maxSubscriptions();
         long ofAccount = identity.management()
                 ? Management.MAX_SUBSCRIPTIONS
                 : bound.limits().maxSubscriptions();
         long most = lowest(limits.maxSubscriptions(), ofAccount);
         subscriptions.setMax(lowest(most, serverSubscriptions == 0 ? -1 : serverSubscriptions));
-        parser.setMaxControlLine(engine.options().maxControlLine());
+        parser.setMaxControlLine(context.options().maxControlLine());
         parser.setMaxPayload((int) payload);
         boolean changed = payload != maxPayload;
         maxPayload = (int) payload;
@@ -403,10 +404,6 @@ public final class ClientSession implements ProtocolSink {
 
     void forget(SubscriptionEntry sub) {
         subscriptions.forget(sub);
-    }
-
-    SubscriptionEntry plainSubscription(String subject) {
-        return subscriptions.plainMatch(account, subject);
     }
 
     void trackReplies(List<String> replies) {

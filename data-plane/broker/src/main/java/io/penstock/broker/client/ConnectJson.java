@@ -10,7 +10,8 @@ import java.util.Locale;
 
 /** Reads the JSON of CONNECT, field by field and without a tree. */
 public final class ConnectJson {
-    public static final JsonFactory JSON = JsonFactory.builder()
+
+    private static final JsonFactory JSON = JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxNestingDepth(16)
                     .maxStringLength(1024 * 1024)

@@ -6,13 +6,13 @@ import io.penstock.broker.permission.DenyFilter;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.routing.QueueRelay;
 import io.penstock.broker.routing.SubscriptionEntry;
+import io.penstock.broker.routing.SubscriptionTarget;
 import io.penstock.broker.transport.ErrorText;
 import io.penstock.protocol.Subjects;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** The subscriptions of one connection by sid. Changed on the connection's loop; read by others. */
@@ -38,7 +38,7 @@ final class ConnectionSubscriptions {
         if (isReserved(queue) || !permissions.canSubscribe(subject, queue)) {
             return ErrorText.subscribeDenied(subject, queue);
         }
-        int maxTokens = connection.engine.options().maxSubscriptionTokens();
+        int maxTokens = connection.context.options().maxSubscriptionTokens();
         if (maxTokens > 0 && countTokens(subject) > maxTokens) {
             return ErrorText.tooManyTokens(subject);
         }
@@ -51,11 +51,12 @@ final class ConnectionSubscriptions {
         if (!Subjects.isValidPattern(subject)) {
             return ErrorText.INVALID_SUBJECT;
         }
-        SubscriptionEntry sub = SubscriptionEntry.ofConnection(account, subject, queue, sid, connection);
-        sub.filter = permissions.denyFilter(subject, queue);
-        sub.management = connection.session.identity().management();
+        boolean management = connection.session.identity().management();
+        SubscriptionEntry sub = new SubscriptionEntry(
+                account, subject, queue, SubscriptionTarget.Client.of(connection, sid, management));
+        sub.setFilter(permissions.denyFilter(subject, queue));
         bySid.put(sid, sub);
-        account.add(sub);
+        account.graph().add(sub);
         return null;
     }
 
@@ -84,9 +85,9 @@ final class ConnectionSubscriptions {
     }
 
     private void removed(SubscriptionEntry sub) {
-        sub.account.remove(sub);
+        sub.account().graph().remove(sub);
         if (connection.trace != null) {
-            connection.trace.ended(sub.sid);
+            connection.trace.ended(sub.sid());
         }
     }
 
@@ -94,24 +95,24 @@ final class ConnectionSubscriptions {
     List<String> apply(Permissions permissions) {
         List<String> errors = new ArrayList<>();
         for (SubscriptionEntry sub : List.copyOf(bySid.values())) {
-            if (!permissions.canSubscribe(sub.pattern, sub.queue)) {
-                bySid.remove(sub.sid);
+            if (!permissions.canSubscribe(sub.pattern(), sub.queue())) {
+                bySid.remove(sub.sid());
                 removed(sub);
-                errors.add(ErrorText.subscriptionRemoved(sub.pattern, sub.queue, sub.sid));
+                errors.add(ErrorText.subscriptionRemoved(sub.pattern(), sub.queue(), sub.sid()));
                 continue;
             }
-            DenyFilter filter = permissions.denyFilter(sub.pattern, sub.queue);
-            if (filter != null || sub.filter != null) {
-                sub.filter = filter;
-                sub.account.filterChanged(sub);
+            DenyFilter filter = permissions.denyFilter(sub.pattern(), sub.queue());
+            if (filter != null || sub.filter() != null) {
+                sub.setFilter(filter);
+                sub.account().graph().filterChanged(sub);
             }
         }
         return errors;
     }
 
     void forget(SubscriptionEntry sub) {
-        if (bySid.remove(sub.sid, sub) && connection.trace != null) {
-            connection.trace.ended(sub.sid);
+        if (bySid.remove(sub.sid(), sub) && connection.trace != null) {
+            connection.trace.ended(sub.sid());
         }
     }
 
@@ -125,16 +126,6 @@ final class ConnectionSubscriptions {
         for (SubscriptionEntry sub : bySid.values()) {
             removed(sub);
         }
-    }
-
-    /** A plain one whose pattern matches this literal subject, or null. */
-    SubscriptionEntry plainMatch(LocalAccount account, String subject) {
-        for (SubscriptionEntry sub : account.tree.match(subject).plain()) {
-            if (Objects.equals(sub.connection, connection) && !sub.isShadow()) {
-                return sub;
-            }
-        }
-        return null;
     }
 
     int count() {

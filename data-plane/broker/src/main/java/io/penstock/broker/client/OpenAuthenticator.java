@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 public final class OpenAuthenticator implements Authenticator {
     private final Account account;
 
-    public OpenAuthenticator(Account account) {
+    OpenAuthenticator(Account account) {
         this.account = account;
     }
 

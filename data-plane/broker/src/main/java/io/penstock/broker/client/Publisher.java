@@ -7,12 +7,15 @@ import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.routing.AccountLane;
+import io.penstock.broker.routing.Claim;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.ManagementSubjects;
+import io.penstock.broker.routing.Origin;
 import io.penstock.broker.routing.Router;
 import io.penstock.broker.routing.SubscriptionEntry;
 import io.penstock.broker.transport.ErrorText;
 import io.penstock.broker.transport.LoopLane;
+import io.penstock.broker.transport.Slice;
 import io.penstock.protocol.ProtocolParser;
 import io.penstock.protocol.SubjectMappings;
 import io.penstock.protocol.Subjects;
@@ -33,6 +36,8 @@ final class Publisher {
 
     private final ClientConnection connection;
     private final LoopLane lane;
+    private final Router router;
+    private final Origin origin;
 
     private LocalAccount account;
     private AccountLane counters;
@@ -46,11 +51,13 @@ final class Publisher {
     Publisher(ClientConnection connection) {
         this.connection = connection;
         this.lane = connection.lane;
+        this.router = connection.context.routers().of(lane);
+        this.origin = new Origin.Client(connection, connection);
     }
 
     void bind(LocalAccount bound, ConnectRequest said, Permissions permissions) {
         account = bound;
-        counters = bound.lane(lane);
+        counters = bound.graph().lane(lane);
         connection.outbound.egress.bind(connection.identity().management() ? null : counters.metered);
         request = said;
         guard = new PublishGuard(permissions);
@@ -67,15 +74,19 @@ final class Publisher {
         if (!management) {
             counters.metered.received(size);
         }
-        Envelope message = lane.begin();
+        Envelope message = router.begin();
         if (message == null) {
             return;
         }
         try {
-            message.fromWire(connection, account, parsed, input);
+            message.open(origin, account);
+            message.setSubject(input, parsed.subjectOffset(), parsed.subjectLength(), parsed.subjectHash());
+            message.replySlice().set(input, parsed.replyOffset(), parsed.replyLength());
+            int tail = parsed.isTailCanonical() ? parsed.tailOffset() : -1;
+            message.content().setParsed(input, parsed.contentOffset(), parsed.headerLength(), size, tail);
             publish(message);
         } finally {
-            lane.end(message);
+            router.end(message);
         }
     }
 
@@ -89,7 +100,7 @@ final class Publisher {
             connection.send(ErrorText.line(ErrorText.publishDenied(message.subject())));
             return;
         }
-        if (message.replyLength > 0 && isReservedReply(message)) {
+        if (!message.replySlice().isEmpty() && isReservedReply(message)) {
             connection.send(ErrorText.line(ErrorText.replyDenied(message.reply())));
             return;
         }
@@ -103,11 +114,11 @@ final class Publisher {
         if (request.verbose()) {
             connection.send(OK);
         }
-        if (message.headerLength > 0 && isOnlyTraced(message)) {
+        if (message.headersLength() > 0 && isOnlyTraced(message)) {
             return;
         }
-        int receivers = Router.route(lane, message);
-        if (receivers == 0 && message.replyLength > 0 && !refuseJetStream(message) && request.noResponders()) {
+        int receivers = router.route(message);
+        if (receivers == 0 && !message.replySlice().isEmpty() && !refuseJetStream(message) && request.noResponders()) {
             tellNoResponders(message);
         }
     }
@@ -115,28 +126,27 @@ final class Publisher {
     private boolean refuseRestricted(Envelope message, Restriction restriction) {
         if (management
                 || !restriction.stopsPublishing()
-                || startsWith(message.subjectBytes, message.subjectOffset, message.subjectLength, JETSTREAM)
-                || startsWith(message.subjectBytes, message.subjectOffset, message.subjectLength, SYSTEM_REQUEST)) {
+                || message.subjectSlice().startsWith(JETSTREAM)
+                || message.subjectSlice().startsWith(SYSTEM_REQUEST)) {
             return false;
         }
         connection.send(ErrorText.line(ErrorText.publishRestricted(message.subject(), restriction)));
-        if (message.replyLength > 0 && account.jetStream() != null) {
-            connection.engine.registry().publishRestricted(account, message.subject(), message.reply());
+        if (!message.replySlice().isEmpty() && account.jetStream() != null) {
+            connection.context.jetStream().publishRestricted(account, message.subject(), message.reply());
         }
         return true;
     }
 
     /** Only behind routing: an account without JetStream may import the API of another. */
     private boolean refuseJetStream(Envelope message) {
-        if (account.jetStream() != null
-                || !startsWith(message.subjectBytes, message.subjectOffset, message.subjectLength, API)) {
+        if (account.jetStream() != null || !message.subjectSlice().startsWith(API)) {
             return false;
         }
         // An account that imports the account info uses another's JetStream: what it does not import has no responder.
-        if (account.importsService("$JS.API.INFO")) {
+        if (account.graph().importsService("$JS.API.INFO")) {
             return false;
         }
-        byte[] refusal = connection.engine.registry().refusal(message.subject());
+        byte[] refusal = connection.context.jetStream().refusal(message.subject());
         if (refusal == null) {
             return false;
         }
@@ -174,57 +184,41 @@ final class Publisher {
     }
 
     private boolean isAllowed(Envelope message) {
-        return guard.allows(message.subjectBytes, message.subjectOffset, message.subjectLength, lane.now);
+        Slice subject = message.subjectSlice();
+        return guard.allows(subject.bytes(), subject.offset(), subject.length(), lane.now);
     }
 
     private boolean isReserved(Envelope message) {
-        byte first = message.subjectLength == 0 ? 0 : message.subjectBytes[message.subjectOffset];
+        byte first =
+                message.subjectSlice().isEmpty() ? 0 : message.subjectSlice().at(0);
         return switch (first) {
-            case '_' ->
-                startsWith(message.subjectBytes, message.subjectOffset, message.subjectLength, ROUTED_REPLY)
-                        || isForeignInbox(message.subjectBytes, message.subjectOffset, message.subjectLength);
-            case '$' ->
-                !account.isSystem()
-                        && startsWith(message.subjectBytes, message.subjectOffset, message.subjectLength, RAFT);
+            case '_' -> message.subjectSlice().startsWith(ROUTED_REPLY) || isForeignInbox(message.subjectSlice());
+            case '$' -> !account.isSystem() && message.subjectSlice().startsWith(RAFT);
             default -> false;
         };
     }
 
-    private boolean isForeignInbox(byte[] subject, int offset, int length) {
-        return !management && ManagementSubjects.isInbox(subject, offset, length);
+    private boolean isForeignInbox(Slice subject) {
+        return !management && ManagementSubjects.isInbox(subject);
     }
 
     private boolean isReservedReply(Envelope message) {
-        byte[] reply = message.replyBytes;
-        int offset = message.replyOffset;
-        int length = message.replyLength;
-        return startsWith(reply, offset, length, SERVICE_REPLY)
-                || startsWith(reply, offset, length, ACK)
-                || startsWith(reply, offset, length, ROUTED_REPLY)
-                || isForeignInbox(reply, offset, length);
-    }
-
-    private static boolean startsWith(byte[] text, int offset, int length, byte[] prefix) {
-        if (length < prefix.length) {
-            return false;
-        }
-        for (int i = 0; i < prefix.length; i++) {
-            if (text[offset + i] != prefix[i]) {
-                return false;
-            }
-        }
-        return true;
+        Slice reply = message.replySlice();
+        return reply.startsWith(SERVICE_REPLY)
+                || reply.startsWith(ACK)
+                || reply.startsWith(ROUTED_REPLY)
+                || isForeignInbox(reply);
     }
 
     private void tellNoResponders(Envelope message) {
         String reply = message.reply();
-        SubscriptionEntry sub = connection.session.plainSubscription(reply);
-        if (sub == null || sub.claim(true) == 0) {
+        SubscriptionEntry sub = account.graph().plainMatch(connection, reply);
+        if (sub == null || sub.claim(true) == Claim.REFUSED) {
             return;
         }
         String subject = message.subject();
         int size = NO_RESPONDERS_FIXED + subject.length();
-        String line = "HMSG " + reply + " " + sub.sid + " " + size + " " + size + "\r\nNATS/1.0 503\r\nNats-Subject: "
+        String line = "HMSG " + reply + " " + sub.sid() + " " + size + " " + size + "\r\nNATS/1.0 503\r\nNats-Subject: "
                 + subject + "\r\n\r\n\r\n";
         connection.send(line.getBytes(StandardCharsets.ISO_8859_1));
         if (sub.max() > 0 && sub.delivered() >= sub.max()) {

@@ -3,34 +3,45 @@ package io.penstock.broker.client;
 import io.penstock.broker.ConnectionInfo;
 import io.penstock.broker.ConnectionType;
 import io.penstock.broker.account.LocalAccount;
-import io.penstock.broker.node.BrokerNode;
+import io.penstock.broker.context.NodeState;
 import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.options.WebSocketOptions;
 import io.penstock.broker.tls.TlsOptions;
 import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.function.Function;
 
 /** Puts together what a connection is told about the server. */
 public final class ServerInfo {
-    private ServerInfo() {}
+    private final NodeState node;
+    private final ClientAccess access;
+    private final Function<ConnectionType, List<String>> connectUrls;
 
-    public static byte[] line(
-            BrokerNode engine, ClientConnection connection, int maxPayload, boolean lameDuck, LocalAccount boundTo) {
-        BrokerOptions options = engine.options();
+    /** @param connectUrls where else clients of a type can connect */
+    public ServerInfo(NodeState node, ClientAccess access, Function<ConnectionType, List<String>> connectUrls) {
+        this.node = node;
+        this.access = access;
+        this.connectUrls = connectUrls;
+    }
+
+    /** @param boundTo account the client is told it is bound to, or null */
+    byte[] line(ClientConnection connection, int maxPayload, boolean lameDuck, LocalAccount boundTo) {
+        BrokerOptions options = node.options();
         ConnectionInfo info = connection.info();
         boolean webSocket = info.type() == ConnectionType.WEBSOCKET;
         WebSocketOptions ws = options.webSocket();
         TlsOptions tls = webSocket ? ws.tls() : options.tls();
         boolean optional = tls != null && !webSocket && options.allowNonTls();
-        InetSocketAddress address = webSocket ? engine.webSocketAddress() : engine.clientAddress();
+        InetSocketAddress address = webSocket ? node.webSocketAddress() : node.clientAddress();
         String advertised = webSocket ? ws.advertise() : options.clientAdvertise();
         String host = webSocket ? ws.host() : options.host();
         int port = address == null ? (webSocket ? ws.port() : options.port()) : address.getPort();
         return new InfoJson(
-                        engine.identity(),
+                        node.identity(),
                         advertised == null ? host : hostOf(advertised),
                         advertised == null ? port : portOf(advertised, port),
                         options.headers(),
-                        engine.authenticator().announcesAuthentication(info.type()),
+                        access.authenticator().announcesAuthentication(info.type()),
                         tls != null && !optional,
                         tls != null && tls.verify(),
                         optional,
@@ -39,7 +50,7 @@ public final class ServerInfo {
                         info.id(),
                         info.remoteHost(),
                         info.nonce(),
-                        engine.announcedUrls(webSocket),
+                        connectUrls.apply(info.type()),
                         lameDuck,
                         boundTo == null ? null : boundTo.name(),
                         boundTo != null && boundTo.isSystem())

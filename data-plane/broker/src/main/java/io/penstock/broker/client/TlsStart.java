@@ -102,8 +102,7 @@ public final class TlsStart extends ChannelInboundHandlerAdapter {
             if (done.isSuccess()) {
                 finished(pipeline().get(SslHandler.class).engine().getSession());
             } else {
-                connection.engine.log(
-                        connection, "TLS handshake failed: {}", done.cause().toString());
+                connection.log("TLS handshake failed: {}", done.cause().toString());
                 connection.close(ClosedReason.TLS_HANDSHAKE_FAILURE);
             }
         }
@@ -113,7 +112,7 @@ public final class TlsStart extends ChannelInboundHandlerAdapter {
     private void finished(SSLSession session) {
         List<X509Certificate> chain = peerChain(session);
         if (!tls.isPinned(chain)) {
-            connection.engine.log(connection, "the client's certificate is not pinned: {}", chain.size());
+            connection.log("the client's certificate is not pinned: {}", chain.size());
             connection.close(ClosedReason.TLS_HANDSHAKE_FAILURE);
             return;
         }

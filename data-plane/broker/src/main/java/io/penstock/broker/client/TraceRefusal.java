@@ -8,6 +8,7 @@ import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.sharing.HeaderBlock;
+import io.penstock.broker.transport.Slice;
 import io.penstock.protocol.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -32,7 +33,7 @@ final class TraceRefusal {
 
     /** Where the trace of a message is to go, or null when it asks for none. */
     static String destination(Envelope message) {
-        if (!holds(message.headerBytes, message.headerOffset, message.headerLength)) {
+        if (!holds(message.content().headers())) {
             return null;
         }
         String destination = HeaderBlock.first(message.headers(), DESTINATION_NAME);
@@ -40,8 +41,10 @@ final class TraceRefusal {
         return asked ? destination : null;
     }
 
-    private static boolean holds(byte[] bytes, int offset, int length) {
-        int last = offset + length - DESTINATION.length;
+    private static boolean holds(Slice headers) {
+        byte[] bytes = headers.bytes();
+        int offset = headers.offset();
+        int last = offset + headers.length() - DESTINATION.length;
         for (int i = offset; i <= last; i++) {
             if (bytes[i] == '\r'
                     && Arrays.equals(bytes, i, i + DESTINATION.length, DESTINATION, 0, DESTINATION.length)) {
@@ -60,16 +63,16 @@ final class TraceRefusal {
     /** Tells the destination, in the form of a trace of which the first step failed. On the connection's loop. */
     static void tell(
             ClientConnection connection, LocalAccount account, Envelope message, String to, boolean delivered) {
-        ServerIdentity identity = connection.engine.identity();
+        ServerIdentity identity = connection.context.node().identity();
         ObjectNode event = JSON.createObjectNode();
         event.putObject("server")
                 .put("name", identity.name())
-                .put("host", connection.engine.options().host())
+                .put("host", connection.context.options().host())
                 .put("id", identity.id())
                 .put("ver", identity.version());
         ObjectNode request = event.putObject("request");
         request.putObject("header").putArray(DESTINATION_NAME).add(to);
-        request.put("msgsize", message.contentLength());
+        request.put("msgsize", message.content().length());
         ObjectNode arrival = event.putArray("events").addObject();
         arrival.put("type", "in");
         arrival.put("ts", Instant.now().toString());

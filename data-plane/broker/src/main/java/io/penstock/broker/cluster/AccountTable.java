@@ -29,7 +29,7 @@ final class AccountTable {
             return account;
         }
         String token = new String(bytes, offset, length, StandardCharsets.ISO_8859_1);
-        account = (LocalAccount) registry.find(WireName.decode(token));
+        account = registry.find(WireName.decode(token));
         if (account != null) {
             names[slot] = Arrays.copyOfRange(bytes, offset, offset + length);
             accounts[slot] = account;

@@ -64,7 +64,7 @@ final class Dialer {
 
     Dialer(Mesh mesh) {
         this.mesh = mesh;
-        this.vertx = mesh.engine().vertx();
+        this.vertx = mesh.context().vertx();
     }
 
     List<Target> targets() {
@@ -170,10 +170,10 @@ final class Dialer {
                 mesh.lane().loop.execute(() -> ended(target, outcome, info, detail));
             }
         };
-        LoopLane lane = mesh.engine()
+        LoopLane lane = mesh.context()
                 .lanes()
                 .loops()
-                .get(nextLoop++ % mesh.engine().lanes().loops().size());
+                .get(nextLoop++ % mesh.context().lanes().loops().size());
         // Looking a name up may block.
         Thread.startVirtualThread(() -> connect(attempt, lane));
     }

@@ -54,9 +54,9 @@ final class InterestFeed {
     /** Tells all that the other side does not know, as after a change of the permissions; on the loop. */
     void tellAll() {
         ByteBuf out = null;
-        for (LocalAccount account : route.engine.registry().locals()) {
+        for (LocalAccount account : route.context.registry().locals()) {
             if (route.carries(account.name())) {
-                for (Interest interest : account.interest().all()) {
+                for (Interest interest : account.graph().interest().all()) {
                     out = tell(interest, out);
                 }
             }
@@ -80,9 +80,9 @@ final class InterestFeed {
     }
 
     private ByteBuf tell(Interest interest, ByteBuf before) {
-        LocalAccount account = (LocalAccount) route.engine.registry().find(interest.account());
+        LocalAccount account = route.context.registry().find(interest.account());
         boolean wanted = account != null && route.options().permissions().isImported(interest.pattern());
-        int weight = wanted ? account.interest().weight(interest) : 0;
+        int weight = wanted ? account.graph().interest().weight(interest) : 0;
         Integer known = weight == 0 ? told.remove(interest) : told.put(interest, weight);
         if (weight == (known == null ? 0 : known)) {
             return before;

@@ -2,12 +2,13 @@ package io.penstock.broker.cluster;
 
 import io.netty.channel.Channel;
 import io.penstock.broker.ClosedReason;
+import io.penstock.broker.ConnectionType;
+import io.penstock.broker.account.ClusterInterest;
 import io.penstock.broker.account.LocalAccount;
-import io.penstock.broker.client.ClientListener;
-import io.penstock.broker.node.BrokerNode;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.ClusterView;
 import io.penstock.broker.route.NodeDescription;
+import io.penstock.broker.route.NodeTls;
 import io.penstock.broker.route.RouteAddress;
 import io.penstock.broker.route.RouteInfo;
 import io.penstock.broker.route.RouteSlots;
@@ -15,6 +16,7 @@ import io.penstock.broker.route.RouteSnapshot;
 import io.penstock.broker.route.RouteTotals;
 import io.penstock.broker.routing.Interest;
 import io.penstock.broker.transport.Acceptor;
+import io.penstock.broker.transport.ChannelSettings;
 import io.penstock.broker.transport.ErrorText;
 import io.penstock.broker.transport.LoopLane;
 import io.vertx.core.Future;
@@ -36,11 +38,11 @@ import org.slf4j.LoggerFactory;
 /**
  * The other nodes of the cluster. Who is there is decided on one event loop, the first; routes live on all of them.
  */
-public final class Mesh implements ClusterView {
+public final class Mesh implements ClusterView, ClusterInterest {
     private static final Logger LOG = LoggerFactory.getLogger(Mesh.class);
     private static final RemoteNode[] NOBODY = {};
 
-    private final BrokerNode engine;
+    private final ClusterContext context;
     private final LoopLane lane;
     private final Acceptor listener;
     private final Dialer dials;
@@ -71,12 +73,12 @@ public final class Mesh implements ClusterView {
     private volatile Map<String, NodeDescription> nodes = Map.of();
     private volatile ConnectUrls urls = ConnectUrls.NONE;
 
-    public Mesh(BrokerNode engine) {
-        this.engine = engine;
-        this.lane = engine.lanes().loops().getFirst();
-        this.listener = new Acceptor(engine.vertx(), engine.lanes().loops());
+    public Mesh(ClusterContext context) {
+        this.context = context;
+        this.lane = context.lanes().loops().getFirst();
+        this.listener = new Acceptor(context.vertx(), context.lanes().loops());
         this.dials = new Dialer(this);
-        ClusterOptions cluster = engine.options().cluster();
+        ClusterOptions cluster = context.options().cluster();
         this.expected = 1
                 + (int) cluster.routes().stream()
                         .map(RouteAddress::hostPort)
@@ -85,8 +87,8 @@ public final class Mesh implements ClusterView {
                         .count();
     }
 
-    BrokerNode engine() {
-        return engine;
+    ClusterContext context() {
+        return context;
     }
 
     LoopLane lane() {
@@ -94,7 +96,7 @@ public final class Mesh implements ClusterView {
     }
 
     ClusterOptions options() {
-        return engine.options().cluster();
+        return context.options().cluster();
     }
 
     MeshCounters counters() {
@@ -135,7 +137,7 @@ public final class Mesh implements ClusterView {
         var _ = lane.loop.scheduleAtFixedRate(this::gossipAll, gossip, gossip, TimeUnit.MILLISECONDS);
     }
 
-    /** Takes over options that may change; the engine has them already. */
+    /** Takes over options that may change. */
     public void reload() {
         admission = RouteCredentials.of(options());
         refreshInfo();
@@ -146,6 +148,9 @@ public final class Mesh implements ClusterView {
             urlsChanged();
             connections.forEach(route -> route.onLoop(route::follow));
         });
+        connections.stream()
+                .filter(route -> NodeTls.isUnpinned(route.channel(), options()))
+                .forEach(route -> route.close(ClosedReason.TLS_HANDSHAKE_FAILURE, null));
     }
 
     /** Tells the other nodes that clients should come no more. */
@@ -176,7 +181,7 @@ public final class Mesh implements ClusterView {
     }
 
     private void refreshInfo() {
-        info = OwnInfo.of(engine, address, lameDuck);
+        info = OwnInfo.of(context, address, lameDuck);
     }
 
     /** Takes a socket in, of somebody who dialled or was dialled; on its loop. False when it is too late. */
@@ -185,7 +190,7 @@ public final class Mesh implements ClusterView {
             var _ = channel.close();
             return false;
         }
-        ClientListener.tune(channel);
+        ChannelSettings.apply(channel);
         RouteConnection route = new RouteConnection(this, on, channel, admission, dial);
         connections.add(route);
         var _ = route.ended.thenRun(() -> {
@@ -208,9 +213,9 @@ public final class Mesh implements ClusterView {
         NodeDescription said = route.remote().node();
         if (stopped) {
             answer(route, ClosedReason.SERVER_SHUTDOWN, null);
-        } else if (said.serverId().equals(engine.identity().id())) {
+        } else if (said.serverId().equals(context.identity().id())) {
             answer(route, ClosedReason.DUPLICATE_ROUTE, ErrorText.DUPLICATE_ROUTE);
-        } else if (said.name().equals(engine.identity().name())) {
+        } else if (said.name().equals(context.identity().name())) {
             refuseName(route);
         } else {
             RemoteNode other = named(said.name());
@@ -454,7 +459,7 @@ public final class Mesh implements ClusterView {
                     tell(one -> one.nodeUp(said.node()));
                 }
             } else if (!said.gossip().isEmpty()
-                    && !said.node().serverId().equals(engine.identity().id())) {
+                    && !said.node().serverId().equals(context.identity().id())) {
                 heardOf(said);
             }
         });
@@ -485,13 +490,16 @@ public final class Mesh implements ClusterView {
         ConnectUrls now = ConnectUrls.of(all);
         if (!now.equals(urls)) {
             urls = now;
-            engine.tellClients();
+            context.urlsChanged().run();
         }
     }
 
-    /** Whether clients are to be told of addresses: not by a node that has always been alone. */
-    public boolean hasMetOthers() {
-        return metOthers;
+    /** The addresses that INFO names: none on a node that has always been alone. */
+    public List<String> announcedUrls(ConnectionType type) {
+        if (!metOthers || options().noAdvertise()) {
+            return List.of();
+        }
+        return type == ConnectionType.WEBSOCKET ? urls.webSockets() : urls.clients();
     }
 
     public ConnectUrls urls() {
@@ -500,6 +508,7 @@ public final class Mesh implements ClusterView {
 
     // Interest, from any thread.
 
+    @Override
     public void interestChanged(Interest interest) {
         for (RemoteNode node : active) {
             RouteSlots slots = node.slots;
@@ -510,7 +519,7 @@ public final class Mesh implements ClusterView {
         }
     }
 
-    /** An account came to be here; other nodes may have wanted something of it before it was forgotten. */
+    @Override
     public void accountCreated(LocalAccount account) {
         for (RemoteNode node : active) {
             RouteConnection route = node.at(node.slots.of(account.name()));
@@ -524,7 +533,7 @@ public final class Mesh implements ClusterView {
 
     @Override
     public NodeDescription self() {
-        return engine.describe();
+        return context.node().describe();
     }
 
     @Override

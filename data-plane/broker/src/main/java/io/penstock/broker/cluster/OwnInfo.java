@@ -1,6 +1,5 @@
 package io.penstock.broker.cluster;
 
-import io.penstock.broker.node.BrokerNode;
 import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.RouteInfo;
@@ -14,8 +13,8 @@ final class OwnInfo {
     private OwnInfo() {}
 
     /** @param bound address of the route listener, null before it is open */
-    static RouteInfo of(BrokerNode engine, InetSocketAddress bound, boolean lameDuck) {
-        BrokerOptions options = engine.options();
+    static RouteInfo of(ClusterContext context, InetSocketAddress bound, boolean lameDuck) {
+        BrokerOptions options = context.options();
         ClusterOptions cluster = options.cluster();
         String host = cluster.host();
         int port = bound == null ? cluster.port() : bound.getPort();
@@ -27,18 +26,20 @@ final class OwnInfo {
         }
         boolean silent = cluster.noAdvertise() || lameDuck;
         Set<String> dedicated = new TreeSet<>(cluster.accounts());
-        dedicated.add(engine.registry().system().name());
+        dedicated.add(context.registry().system().name());
         return new RouteInfo(
-                engine.describe(),
+                context.node().describe(),
                 host,
                 port,
                 "",
-                engine.identity().cluster() == null,
+                context.identity().cluster() == null,
                 cluster.user() != null,
                 cluster.tls() != null,
                 options.maxPayload(),
-                silent ? List.of() : ClientUrls.own(options, engine.clientAddress()),
-                silent ? List.of() : ClientUrls.ownWebSocket(options, engine.webSocketAddress()),
+                silent ? List.of() : ClientUrls.own(options, context.node().clientAddress()),
+                silent
+                        ? List.of()
+                        : ClientUrls.ownWebSocket(options, context.node().webSocketAddress()),
                 cluster.poolSize(),
                 -1,
                 dedicated,

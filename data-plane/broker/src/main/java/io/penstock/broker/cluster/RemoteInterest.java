@@ -5,6 +5,7 @@ import io.penstock.broker.route.RoutePermissions;
 import io.penstock.broker.route.RouteSnapshot.RouteInterest;
 import io.penstock.broker.routing.Interest;
 import io.penstock.broker.routing.SubscriptionEntry;
+import io.penstock.broker.routing.SubscriptionTarget;
 import io.penstock.protocol.Subjects;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class RemoteInterest {
     private final RouteConnection route;
+    private final SubscriptionTarget target;
     private final Map<String, Map<Interest, SubscriptionEntry>> byAccount = new HashMap<>();
 
     /** What is not exported, with its weight: a reload may allow it, and the other node will not say it again. */
@@ -27,6 +29,7 @@ final class RemoteInterest {
 
     RemoteInterest(RouteConnection route) {
         this.route = route;
+        this.target = new SubscriptionTarget.Remote(route);
     }
 
     /** @param weight 0 for no longer */
@@ -51,19 +54,20 @@ final class RemoteInterest {
         Map<Interest, SubscriptionEntry> subs = byAccount.computeIfAbsent(interest.account(), key -> new HashMap<>());
         SubscriptionEntry known = subs.get(interest);
         if (known != null) {
-            known.filter = permissions().keptBack(interest.pattern());
+            known.setFilter(permissions().keptBack(interest.pattern()));
             known.reweigh(weight);
             return;
         }
-        LocalAccount account = (LocalAccount) route.engine.registry().getOrCreate(interest.account());
+        LocalAccount account = route.context.registry().getOrCreate(interest.account());
         count.incrementAndGet();
         subs.put(interest, subscribe(account, interest, weight));
     }
 
     private SubscriptionEntry subscribe(LocalAccount account, Interest interest, int weight) {
-        SubscriptionEntry sub = SubscriptionEntry.ofRoute(account, interest.pattern(), interest.queue(), route, weight);
-        sub.filter = permissions().keptBack(interest.pattern());
-        account.add(sub);
+        SubscriptionEntry sub = new SubscriptionEntry(account, interest.pattern(), interest.queue(), target);
+        sub.setFilter(permissions().keptBack(interest.pattern()));
+        sub.reweigh(weight);
+        account.graph().add(sub);
         return sub;
     }
 
@@ -77,7 +81,7 @@ final class RemoteInterest {
             byAccount.remove(interest.account());
         }
         count.decrementAndGet();
-        known.account.remove(known);
+        known.remove();
     }
 
     /** The permissions have changed. What is exported before and after is never out of its graph. */
@@ -92,12 +96,12 @@ final class RemoteInterest {
         Map<Interest, SubscriptionEntry> subs = byAccount.get(account.name());
         if (subs != null) {
             subs.replaceAll(
-                    (interest, sub) -> sub.account == account ? sub : subscribe(account, interest, sub.weight()));
+                    (interest, sub) -> sub.account() == account ? sub : subscribe(account, interest, sub.weight()));
         }
     }
 
     void clear() {
-        byAccount.values().forEach(subs -> subs.values().forEach(sub -> sub.account.remove(sub)));
+        byAccount.values().forEach(subs -> subs.values().forEach(SubscriptionEntry::remove));
         byAccount.clear();
         refused.clear();
         count.set(0);

@@ -2,6 +2,7 @@ package io.penstock.broker.cluster;
 
 import io.netty.channel.Channel;
 import io.penstock.broker.ClosedReason;
+import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.options.TraceOptions;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.RouteAddress;
@@ -9,7 +10,11 @@ import io.penstock.broker.route.RouteInfo;
 import io.penstock.broker.route.RouteSlots;
 import io.penstock.broker.route.RouteSnapshot;
 import io.penstock.broker.route.RouteSnapshot.RouteInterest;
+import io.penstock.broker.routing.Envelope;
+import io.penstock.broker.routing.Origin;
+import io.penstock.broker.routing.RemoteServer;
 import io.penstock.broker.transport.ErrorText;
+import io.penstock.broker.transport.Lane;
 import io.penstock.broker.transport.LoopLane;
 import io.penstock.broker.transport.SocketConnection;
 import io.penstock.broker.transport.Transfer;
@@ -23,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One connection to another node. The protocol itself is in {@link RouteSession}. */
-public final class RouteConnection extends SocketConnection {
+public final class RouteConnection extends SocketConnection implements RemoteServer {
     private static final Logger LOG = LoggerFactory.getLogger(RouteConnection.class);
 
     /** Bytes that may wait for another node, many clients' messages, as a multiple of what may wait for one client. */
@@ -32,6 +37,7 @@ public final class RouteConnection extends SocketConnection {
     private static final long SNAPSHOT_MILLIS = 500;
 
     final long id;
+    final ClusterContext context;
     final Mesh mesh;
     final RouteSession session;
     final InterestFeed feed;
@@ -40,7 +46,7 @@ public final class RouteConnection extends SocketConnection {
     final boolean solicited;
 
     /** Null while nothing is traced. Written by the loop; lanes may see a change a little late. */
-    public RouteTrace trace;
+    RouteTrace trace;
 
     private final String host;
     private final int port;
@@ -64,23 +70,26 @@ public final class RouteConnection extends SocketConnection {
 
     RouteConnection(Mesh mesh, LoopLane lane, Channel channel, RouteCredentials admission, RouteDial dial) {
         super(
-                mesh.engine(),
+                mesh.context().lanes(),
                 lane,
                 channel,
                 admission.options().pingInterval().toNanos(),
                 admission.options().pingMax());
+        this.context = mesh.context();
         this.mesh = mesh;
-        this.id = mesh.engine().nextId();
+        this.id = context.node().nextId();
         this.options = admission.options();
         this.solicited = dial != null;
         InetSocketAddress peer = (InetSocketAddress) channel.remoteAddress();
         this.host = peer.getAddress().getHostAddress();
         this.port = peer.getPort();
-        this.headers = true;
+
         this.feed = new InterestFeed(this);
         this.interest = new RemoteInterest(this);
         this.session = new RouteSession(this, admission, dial);
-        backpressure.apply(engine.options().maxPending() * PENDING_FACTOR);
+        backpressure.apply(
+                context.options().maxPending() * PENDING_FACTOR,
+                context.options().noFastProducerStall());
         applyTrace();
         LOG.info("{}:{} - rid:{} - Route connection created", host, port, id);
     }
@@ -90,6 +99,9 @@ public final class RouteConnection extends SocketConnection {
      * closed, and dialled again. On the loop.
      */
     void follow() {
+        backpressure.apply(
+                context.options().maxPending() * PENDING_FACTOR,
+                context.options().noFastProducerStall());
         applyTrace();
         if (!session.isOpen()) {
             return;
@@ -113,7 +125,7 @@ public final class RouteConnection extends SocketConnection {
     }
 
     private void applyTrace() {
-        TraceOptions wanted = engine.options().trace();
+        TraceOptions wanted = context.options().trace();
         trace = wanted.clients() ? new RouteTrace(wanted, this) : null;
     }
 
@@ -150,7 +162,7 @@ public final class RouteConnection extends SocketConnection {
     }
 
     /** What the other side said of itself, or null before it did. */
-    public RouteInfo remote() {
+    RouteInfo remote() {
         return remote;
     }
 
@@ -182,7 +194,7 @@ public final class RouteConnection extends SocketConnection {
         dedicated = between.account(index) != null;
     }
 
-    public boolean isDedicated() {
+    boolean isDedicated() {
         return dedicated;
     }
 
@@ -193,7 +205,41 @@ public final class RouteConnection extends SocketConnection {
 
     /** The side that dialled, by its server id. */
     String dialler() {
-        return solicited ? engine.identity().id() : remote.node().serverId();
+        return solicited ? context.identity().id() : remote.node().serverId();
+    }
+
+    @Override
+    public ConnectionKind kind() {
+        return ConnectionKind.ROUTER;
+    }
+
+    @Override
+    public String serverName() {
+        return remote.node().name();
+    }
+
+    /** Routes form a full mesh, so the node that a message came from has sent it to all others itself. */
+    @Override
+    public boolean takesFrom(Origin origin) {
+        return !(origin instanceof Origin.Remote from && from.server().kind() == ConnectionKind.ROUTER);
+    }
+
+    @Override
+    public boolean relaysQueues() {
+        return remote.queueRelay();
+    }
+
+    @Override
+    public boolean deliver(Lane from, Envelope message, int place) {
+        if (!takesMore(from, message.publisherSocket())) {
+            return false;
+        }
+        RouteEncoder.write(from.outbox(this), message, !dedicated, place);
+        RouteTrace tracing = trace;
+        if (tracing != null) {
+            tracing.routed(message, place);
+        }
+        return true;
     }
 
     @Override

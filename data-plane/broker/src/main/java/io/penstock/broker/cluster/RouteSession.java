@@ -8,7 +8,6 @@ import io.netty.util.concurrent.ScheduledFuture;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.auth.Secrets;
-import io.penstock.broker.node.BrokerNode;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.CompressionMode;
 import io.penstock.broker.route.ForeignServer;
@@ -22,6 +21,7 @@ import io.penstock.broker.route.RouteSlots;
 import io.penstock.broker.route.WireName;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.Interest;
+import io.penstock.broker.routing.Origin;
 import io.penstock.broker.routing.Router;
 import io.penstock.broker.transport.ErrorText;
 import io.penstock.protocol.ParseFailure;
@@ -64,7 +64,7 @@ final class RouteSession implements RouteSink {
     }
 
     private final RouteConnection route;
-    private final BrokerNode engine;
+    private final ClusterContext context;
     private final Mesh mesh;
     /** Null when the other side dialled. */
     private final RouteDial dial;
@@ -77,6 +77,8 @@ final class RouteSession implements RouteSink {
 
     private final RouteParser parser;
     private final AccountTable accounts;
+    private final Router router;
+    private final Origin origin;
     /** Written by the loop. */
     private volatile Stage stage = Stage.GREETING;
 
@@ -93,14 +95,16 @@ final class RouteSession implements RouteSink {
 
     RouteSession(RouteConnection route, RouteCredentials admission, RouteDial dial) {
         this.route = route;
-        this.engine = route.engine;
+        this.context = route.context;
         this.mesh = route.mesh;
         this.dial = dial;
         this.said = mesh.info();
         this.tls = admission.tls();
         this.dialSecret = admission.dialSecret();
-        this.parser = new RouteParser(this, engine.options().maxControlLine() * LINE_FACTOR);
-        this.accounts = new AccountTable(engine.registry());
+        this.parser = new RouteParser(this, context.options().maxControlLine() * LINE_FACTOR);
+        this.router = context.routers().of(route.lane);
+        this.origin = new Origin.Remote(route);
+        this.accounts = new AccountTable(context.registry());
     }
 
     RouteParser parser() {
@@ -212,7 +216,7 @@ final class RouteSession implements RouteSink {
 
     /** The dialled side has said who it is. */
     private void answer(RouteInfo info) {
-        if (info.node().serverId().equals(engine.identity().id())) {
+        if (info.node().serverId().equals(context.identity().id())) {
             finish(RouteDial.Outcome.SELF, null);
             route.close(ClosedReason.DUPLICATE_ROUTE, null);
         } else if (mesh.isDuplicate(info, dial)) {
@@ -240,7 +244,7 @@ final class RouteSession implements RouteSink {
             password = dialSecret;
         }
         RouteConnect connect = new RouteConnect(
-                engine.identity().id(), said.node().cluster(), said.dynamicCluster(), user, password, false);
+                context.identity().id(), said.node().cluster(), said.dynamicCluster(), user, password, false);
         route.send(connect.line(options().tls() != null));
         route.send(said.withIndex(dial.slot()).line());
         route.send(PING);
@@ -444,15 +448,34 @@ final class RouteSession implements RouteSink {
         inMessages.lazySet(inMessages.get() + 1);
         inBytes.lazySet(inBytes.get() + size);
         LocalAccount account = account(message, bytes);
-        Envelope frame = account == null ? null : route.lane.begin();
-        if (frame == null) {
+        Envelope envelope = account == null ? null : router.begin();
+        if (envelope == null) {
             return;
         }
         try {
-            frame.fromRoute(message, bytes, account);
-            Router.route(route.lane, frame);
+            envelope.open(origin, account);
+            describe(message, bytes, envelope);
+            router.route(envelope);
         } finally {
-            route.lane.end(frame);
+            router.end(envelope);
+        }
+    }
+
+    private static void describe(RouteParser message, byte[] bytes, Envelope envelope) {
+        envelope.setSubject(bytes, message.subjectOffset(), message.subjectLength(), message.subjectHash(bytes));
+        if (message.hasShown()) {
+            envelope.shownSlice().set(message.shown(bytes));
+        }
+        envelope.replySlice().set(bytes, message.replyOffset(), message.replyLength());
+        envelope.content()
+                .setParsed(
+                        bytes,
+                        message.contentOffset(),
+                        message.headerLength(),
+                        message.contentLength(),
+                        message.tailOffset());
+        for (int i = 0; i < message.queueCount(); i++) {
+            envelope.queues().add(bytes, message.queueOffset(i), message.queueLength(i));
         }
     }
 
@@ -460,7 +483,7 @@ final class RouteSession implements RouteSink {
         if (!route.isDedicated()) {
             return accounts.find(bytes, message.accountOffset(), message.accountLength());
         }
-        return (LocalAccount) engine.registry().find(route.slots().account(route.slot()));
+        return context.registry().find(route.slots().account(route.slot()));
     }
 
     // The end.

@@ -68,46 +68,8 @@ public final class RouteTrace {
         trace.told(line);
     }
 
-    /**
-     * A message goes to the other side. Any lane.
-     *
-     * @param node which of the message's nodes that is
-     * @param queues how many queue groups a member was chosen of there
-     */
-    public void routed(Envelope message, int node, int queues) {
-        StringBuilder head = new StringBuilder(message.headerLength > 0 ? "HMSG " : "RMSG ");
-        if (!route.isDedicated()) {
-            head.append(latin(message.account.routePrefix()));
-        }
-        head.append(new String(
-                        message.subjectBytes,
-                        message.subjectOffset,
-                        message.subjectLength,
-                        StandardCharsets.ISO_8859_1))
-                .append(' ');
-        if (message.shown != null) {
-            head.append("= ").append(latin(message.shown)).append(' ');
-        }
-        if (queues > 0) {
-            head.append(message.replyLength > 0 ? "+ " : "| ");
-        }
-        if (message.replyLength > 0) {
-            head.append(new String(
-                            message.replyBytes, message.replyOffset, message.replyLength, StandardCharsets.ISO_8859_1))
-                    .append(' ');
-        }
-        for (int i = 0; queues > 0 && i < message.chosen; i++) {
-            if (message.chosenNode[i] == node) {
-                head.append(latin(message.chosenQueue[i])).append(' ');
-            }
-        }
-        if (message.headerLength > 0) {
-            head.append(message.headerLength).append(' ');
-        }
-        trace.told(head.append(message.contentLength()).toString(), message);
-    }
-
-    private static String latin(byte[] bytes) {
-        return new String(bytes, StandardCharsets.ISO_8859_1);
+    /** A message goes to the other side. Any lane. */
+    void routed(Envelope message, int place) {
+        trace.told(RouteEncoder.head(message, !route.isDedicated(), place), message);
     }
 }

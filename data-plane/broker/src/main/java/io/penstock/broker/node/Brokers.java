@@ -14,6 +14,6 @@ public final class Brokers {
      * @throws IllegalArgumentException when the wanted transport is not there
      */
     public static Broker create(ServerIdentity identity, BrokerOptions options) {
-        return BrokerNode.create(options, identity);
+        return new BrokerNode(options, identity);
     }
 }

@@ -1,11 +1,11 @@
 package io.penstock.broker.routing;
 
-import io.penstock.broker.account.LocalAccount;
-import io.penstock.broker.cluster.RouteConnection;
 import io.penstock.broker.permission.DenyFilter;
+import io.penstock.broker.transport.Slice;
 import io.penstock.protocol.SubjectTree;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,14 +36,14 @@ final class DeliveryPlan {
      *
      * @param subject what the receiver is shown, null for the message's own
      */
-    record Hop(SubscriptionEntry sub, byte[] subject) {}
+    record Hop(SubscriptionEntry sub, Slice subject) {}
 
     /**
      * Another node.
      *
      * @param plain whether it gets every message, and not only those of which a queue group's member is there
      */
-    record Node(RouteConnection route, boolean plain) {}
+    record Node(RemoteServer server, boolean plain) {}
 
     /** A queue group: members here, and other nodes with members. */
     static final class Group {
@@ -67,7 +67,7 @@ final class DeliveryPlan {
     }
 
     static DeliveryPlan of(
-            LocalAccount account, SubjectTree.Match<SubscriptionEntry> match, byte[] bytes, int offset, int length) {
+            RoutingAccount account, SubjectTree.Match<SubscriptionEntry> match, byte[] bytes, int offset, int length) {
         if (match.isEmpty()) {
             return NOWHERE;
         }
@@ -88,21 +88,21 @@ final class DeliveryPlan {
         return builder.build();
     }
 
-    private static boolean takesAsItIs(LocalAccount account, SubscriptionEntry sub) {
-        return sub.account == account && !sub.isRemote() && sub.original.filter == null && sub.rewrite == null;
+    private static boolean takesAsItIs(RoutingAccount account, SubscriptionEntry sub) {
+        return sub.account() == account && !sub.isRemote() && sub.original().filter() == null && sub.rewrite() == null;
     }
 
     /** Sorts subscriptions out. Groups of one name are one group, whatever their members' patterns. */
     private static final class Builder {
-        private final LocalAccount account;
+        private final RoutingAccount account;
         private final String subject;
         private final List<Hop> plain = new ArrayList<>(4);
-        private final List<RouteConnection> routes = new ArrayList<>(2);
+        private final List<RemoteServer> servers = new ArrayList<>(2);
         private final List<Boolean> wantsAll = new ArrayList<>(2);
         private final Map<String, List<Hop>> here = new LinkedHashMap<>();
         private final Map<String, int[]> elsewhere = new LinkedHashMap<>();
 
-        Builder(LocalAccount account, String subject) {
+        Builder(RoutingAccount account, String subject) {
             this.account = account;
             this.subject = subject;
         }
@@ -111,8 +111,8 @@ final class DeliveryPlan {
             if (isKeptFrom(sub)) {
                 return;
             }
-            if (sub.isRemote()) {
-                wantsAll.set(place(sub.route), true);
+            if (sub.target() instanceof SubscriptionTarget.Remote remote) {
+                wantsAll.set(place(remote.server()), true);
                 return;
             }
             plain.add(hop(sub));
@@ -122,53 +122,58 @@ final class DeliveryPlan {
             if (isKeptFrom(sub)) {
                 return;
             }
-            if (sub.isRemote()) {
-                int place = place(sub.route);
-                int[] weights = elsewhere.getOrDefault(sub.queue, new int[0]);
-                int[] wider = java.util.Arrays.copyOf(weights, Math.max(weights.length, place + 1));
+            if (sub.target() instanceof SubscriptionTarget.Remote remote) {
+                int place = place(remote.server());
+                int[] weights = elsewhere.getOrDefault(sub.queue(), new int[0]);
+                int[] wider = Arrays.copyOf(weights, Math.max(weights.length, place + 1));
                 wider[place] += sub.weight();
-                elsewhere.put(sub.queue, wider);
+                elsewhere.put(sub.queue(), wider);
                 return;
             }
-            here.computeIfAbsent(sub.queue, key -> new ArrayList<>(4)).add(hop(sub));
+            here.computeIfAbsent(sub.queue(), key -> new ArrayList<>(4)).add(hop(sub));
         }
 
         private boolean isKeptFrom(SubscriptionEntry sub) {
-            DenyFilter filter = sub.original.filter;
+            DenyFilter filter = sub.original().filter();
             // The account check stands here although the graph is the account's own: it costs nothing per message.
-            if (sub.account != account) {
+            if (sub.account() != account) {
                 return true;
             }
             // An importer's permissions speak of subjects as the importer sees them.
-            return filter != null && filter.denies(sub.rewrite == null ? subject : sub.rewrite.rewrite(subject));
+            return filter != null
+                    && filter.denies(
+                            sub.rewrite() == null ? subject : sub.rewrite().rewrite(subject));
         }
 
         private Hop hop(SubscriptionEntry sub) {
-            byte[] shown =
-                    sub.rewrite == null ? null : sub.rewrite.rewrite(subject).getBytes(StandardCharsets.ISO_8859_1);
+            if (sub.rewrite() == null) {
+                return new Hop(sub, null);
+            }
+            Slice shown = new Slice();
+            shown.set(sub.rewrite().rewrite(subject).getBytes(StandardCharsets.ISO_8859_1));
             return new Hop(sub, shown);
         }
 
         /** One place a node, even while two connections to it are there at once. */
-        private int place(RouteConnection route) {
-            String node = route.remote().node().name();
-            for (int i = 0; i < routes.size(); i++) {
-                if (routes.get(i).remote().node().name().equals(node)) {
-                    if (!route.isClosing()) {
-                        routes.set(i, route);
+        private int place(RemoteServer server) {
+            String node = server.serverName();
+            for (int i = 0; i < servers.size(); i++) {
+                if (servers.get(i).serverName().equals(node)) {
+                    if (!server.isClosing()) {
+                        servers.set(i, server);
                     }
                     return i;
                 }
             }
-            routes.add(route);
+            servers.add(server);
             wantsAll.add(false);
-            return routes.size() - 1;
+            return servers.size() - 1;
         }
 
         DeliveryPlan build() {
-            Node[] nodes = routes.isEmpty() ? NO_NODES : new Node[routes.size()];
+            Node[] nodes = servers.isEmpty() ? NO_NODES : new Node[servers.size()];
             for (int i = 0; i < nodes.length; i++) {
-                nodes[i] = new Node(routes.get(i), wantsAll.get(i));
+                nodes[i] = new Node(servers.get(i), wantsAll.get(i));
             }
             List<Group> groups = new ArrayList<>(here.size());
             here.forEach((name, hops) -> groups.add(group(name, hops, elsewhere.get(name))));

@@ -1,8 +1,9 @@
 package io.penstock.broker.routing;
 
-import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.internal.InternalClient;
+import io.penstock.protocol.SubjectTree;
 import io.penstock.protocol.Subjects;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -10,11 +11,11 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** Those who wait for interest in literal subjects of one account to come or go. */
 public final class InterestWatches {
-    private final LocalAccount account;
+    private final SubjectTree<?> tree;
     private final Map<String, List<Watch>> bySubject = new ConcurrentHashMap<>();
 
-    public InterestWatches(LocalAccount account) {
-        this.account = account;
+    InterestWatches(SubjectTree<?> tree) {
+        this.tree = tree;
     }
 
     /** One watcher; what it was told last is guarded by its own monitor, so that its calls come in order. */
@@ -31,7 +32,8 @@ public final class InterestWatches {
         }
 
         private synchronized void look() {
-            boolean now = account.hasInterest(subject);
+            byte[] bytes = subject.getBytes(StandardCharsets.ISO_8859_1);
+            boolean now = tree.hasInterest(bytes, 0, bytes.length);
             if (!closed && (!told || now != present)) {
                 told = true;
                 present = now;
@@ -66,7 +68,7 @@ public final class InterestWatches {
     }
 
     /** Subscriptions of this pattern changed. */
-    public void changed(String pattern) {
+    void changed(String pattern) {
         if (bySubject.isEmpty()) {
             return;
         }

@@ -1,8 +1,8 @@
 package io.penstock.broker.routing;
 
 import io.penstock.broker.Management;
+import io.penstock.broker.transport.Slice;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
 
 /**
  * Recognises the control plane's traffic by its subjects alone, so that every node decides alike without a mark on
@@ -17,19 +17,15 @@ public final class ManagementSubjects {
 
     private ManagementSubjects() {}
 
-    public static boolean isInbox(byte[] subject, int offset, int length) {
-        return length > INBOX.length && subject[offset + MARK] == '_' && startsWith(subject, offset, length, INBOX);
+    public static boolean isInbox(Slice subject) {
+        return subject.length() > INBOX.length && subject.at(MARK) == '_' && subject.startsWith(INBOX);
     }
 
     /** Whether it is an API request of the control plane or a reply to it. Data that it writes is neither. */
     public static boolean isHidden(Envelope message) {
-        byte[] subject = message.subjectBytes;
-        int offset = message.subjectOffset;
-        int length = message.subjectLength;
-        return isInbox(subject, offset, length)
-                || (isInbox(message.replyBytes, message.replyOffset, message.replyLength)
-                        && (startsWith(subject, offset, length, JETSTREAM)
-                                || startsWith(subject, offset, length, SYSTEM)));
+        Slice subject = message.subjectSlice();
+        return isInbox(subject)
+                || (isInbox(message.replySlice()) && (subject.startsWith(JETSTREAM) || subject.startsWith(SYSTEM)));
     }
 
     /** Whether a subscription may receive a hidden message: nothing that a tenant set up may. */
@@ -37,14 +33,14 @@ public final class ManagementSubjects {
         if (sub.isShadow()) {
             return false;
         }
-        if (sub.connection != null) {
-            return sub.management || sub.account.isSystem();
-        }
-        return !sub.listed && !sub.target.leavesAccount();
-    }
-
-    private static boolean startsWith(byte[] text, int offset, int length, byte[] prefix) {
-        return length >= prefix.length && Arrays.equals(text, offset, offset + prefix.length, prefix, 0, prefix.length);
+        return switch (sub.target()) {
+            case SubscriptionTarget.Client client ->
+                client.management() || sub.account().isSystem();
+            case SubscriptionTarget.Handler handler ->
+                handler.scope() != SubscriptionTarget.Scope.IMPORTS
+                        && !handler.function().leavesAccount();
+            case SubscriptionTarget.Remote _ -> true;
+        };
     }
 
     private static byte[] bytes(String text) {

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.broker.sharing.HeaderBlock;
+import io.penstock.broker.transport.Slice;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -21,7 +22,10 @@ final class OriginHeader {
     private OriginHeader() {}
 
     /** Whether the subject is one of the API whose requests are told of; pulls and direct gets are not. */
-    static boolean isWanted(byte[] subject, int offset, int length) {
+    static boolean isWanted(Slice slice) {
+        byte[] subject = slice.bytes();
+        int offset = slice.offset();
+        int length = slice.length();
         if (length < 8 || subject[offset] != '$' || subject[offset + 1] != 'J' || subject[offset + 2] != 'S') {
             return false;
         }

@@ -1,7 +1,5 @@
 package io.penstock.broker.routing;
 
-import io.penstock.broker.cluster.RouteConnection;
-import io.penstock.broker.cluster.RouteTrace;
 import io.penstock.broker.route.WireName;
 import io.penstock.broker.transport.Lane;
 import java.nio.charset.StandardCharsets;
@@ -17,36 +15,37 @@ public final class QueueRelay {
     /** First byte of a mark, followed by a node's name. No client's queue group may begin with it. */
     public static final byte MARK = 0;
 
-    private QueueRelay() {}
+    private final Lane lane;
+    private final byte[] ownMark;
+
+    QueueRelay(Lane lane, String serverName) {
+        this.lane = lane;
+        this.ownMark = mark(serverName);
+    }
 
     /** Sends a message from another node on to one that has not declined it; gives the number of nodes reached. */
-    static int passOn(Lane lane, Envelope message, DeliveryPlan route, DeliveryPlan.Group group) {
-        int place = draw(lane, message, route, group);
-        if (place < 0 || !route.nodes[place].route().takesMore(lane, message)) {
+    int passOn(Envelope message, DeliveryPlan plan, DeliveryPlan.Group group) {
+        int place = draw(message, plan, group);
+        if (place < 0) {
             return 0;
         }
-        RouteConnection next = route.nodes[place].route();
-        message.choose(place, group.name);
-        message.keepRelayMarks(place);
-        message.choose(place, mark(next.engine.identity().name()));
-        lane.outbox(next).routed(message, next, place, message.chosen);
-        RouteTrace trace = next.trace;
-        if (trace != null) {
-            trace.routed(message, place, message.chosen);
-        }
-        message.chosen = 0;
-        return 1;
+        QueueChoices choices = message.choices();
+        choices.add(place, group.name);
+        message.queues().keepRelayMarks(choices, place);
+        choices.add(place, ownMark);
+        boolean sent = plan.nodes[place].server().deliver(lane, message, place);
+        choices.clear();
+        return sent ? 1 : 0;
     }
 
     /** Draws among the nodes that are left, in proportion to their members; -1 when there is none. */
-    private static int draw(Lane lane, Envelope message, DeliveryPlan route, DeliveryPlan.Group group) {
+    private int draw(Envelope message, DeliveryPlan plan, DeliveryPlan.Group group) {
         int drawn = -1;
         int total = 0;
         for (int i = 0; i < group.elsewhere.length; i++) {
-            RouteConnection candidate = route.nodes[group.elsewhere[i]].route();
+            RemoteServer candidate = plan.nodes[group.elsewhere[i]].server();
             // A node of an older release would give the message to its other subscribers a second time.
-            if (!candidate.remote().queueRelay()
-                    || message.isFor(mark(candidate.remote().node().name()))) {
+            if (!candidate.relaysQueues() || message.queues().contains(mark(candidate.serverName()))) {
                 continue;
             }
             int members = group.weights[i] - (i == 0 ? 0 : group.weights[i - 1]);

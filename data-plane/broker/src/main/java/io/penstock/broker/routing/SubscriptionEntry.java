@@ -1,17 +1,11 @@
 package io.penstock.broker.routing;
 
-import io.penstock.broker.Account;
 import io.penstock.broker.Connection;
-import io.penstock.broker.MessageTarget;
 import io.penstock.broker.SubjectRewrite;
 import io.penstock.broker.Subscription;
-import io.penstock.broker.account.LocalAccount;
-import io.penstock.broker.client.ClientConnection;
-import io.penstock.broker.cluster.RouteConnection;
 import io.penstock.broker.permission.DenyFilter;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
-import java.nio.charset.StandardCharsets;
 
 /**
  * A subscription in a graph: a connection's own, a function of the server, or the shadow of one of these that stands in
@@ -33,36 +27,19 @@ public final class SubscriptionEntry implements Subscription {
         }
     }
 
-    public final LocalAccount account;
-    public final String pattern;
-    public final String queue;
-    public final String sid;
+    private final RoutingAccount account;
+    private final String pattern;
+    private final String queue;
+    private final SubscriptionTarget target;
 
-    /** {@code " sid "}, as it stands between subject and reply of a delivery. */
-    public final byte[] sidField;
-
-    public final ClientConnection connection;
-    final MessageTarget target;
-
-    /** The way to the node that wants this, for interest of other nodes; else null. */
-    final RouteConnection route;
-
-    final SubjectRewrite rewrite;
-
-    /** Whether a function counts as a client's subscription for imports: what JetStream takes in from the graph. */
-    public boolean listed;
-
-    /** Whether other nodes are not told of it, so that nothing that comes from them may reach it. */
-    public boolean local;
+    /** Null unless it is a shadow. */
+    private final SubjectRewrite rewrite;
 
     /** What a shadow stands for; itself for all others. Counts and ends are the original's. */
-    final SubscriptionEntry original;
-
-    /** Whether it is a subscription of the control plane. */
-    public boolean management;
+    private final SubscriptionEntry original;
 
     /** Messages kept back; null when none. A change must invalidate the graph's caches. */
-    public volatile DenyFilter filter;
+    private volatile DenyFilter filter;
 
     /** Whether it is out of the graph. */
     @SuppressWarnings("UnusedVariable") // through REMOVED
@@ -85,118 +62,109 @@ public final class SubscriptionEntry implements Subscription {
     @SuppressWarnings("UnusedVariable") // through CLAIMED
     private volatile long claimed;
 
-    private SubscriptionEntry(
-            LocalAccount account,
-            String pattern,
-            String queue,
-            String sid,
-            ClientConnection connection,
-            MessageTarget target,
-            RouteConnection route,
-            SubjectRewrite rewrite,
-            SubscriptionEntry original) {
+    /** @param queue queue group or null */
+    public SubscriptionEntry(RoutingAccount account, String pattern, String queue, SubscriptionTarget target) {
         this.account = account;
         this.pattern = pattern;
         this.queue = queue;
-        this.sid = sid;
-        this.sidField = original == null ? (" " + sid + " ").getBytes(StandardCharsets.ISO_8859_1) : original.sidField;
-        this.connection = connection;
         this.target = target;
-        this.route = route;
-        this.rewrite = rewrite;
-        this.original = original == null ? this : original;
+        this.rewrite = null;
+        this.original = this;
     }
 
-    public static SubscriptionEntry ofConnection(
-            LocalAccount account, String pattern, String queue, String sid, ClientConnection owner) {
-        return new SubscriptionEntry(account, pattern, queue, sid, owner, null, null, null, null);
+    /** A shadow of {@code of} in another account. */
+    SubscriptionEntry(RoutingAccount account, String pattern, SubscriptionEntry of, SubjectRewrite rewrite) {
+        this.account = account;
+        this.pattern = pattern;
+        this.queue = of.queue;
+        this.target = of.target;
+        this.rewrite = of.rewrite == null ? rewrite : subject -> of.rewrite.rewrite(rewrite.rewrite(subject));
+        this.original = of.original;
     }
 
-    public static SubscriptionEntry ofFunction(
-            LocalAccount account, String pattern, String queue, MessageTarget target) {
-        return new SubscriptionEntry(account, pattern, queue, "", null, target, null, null, null);
+    public SubscriptionTarget target() {
+        return target;
     }
 
-    /** @param weight members of the queue group on the other node, 1 without a group */
-    public static SubscriptionEntry ofRoute(
-            LocalAccount account, String pattern, String queue, RouteConnection route, int weight) {
-        SubscriptionEntry sub = new SubscriptionEntry(account, pattern, queue, "", null, null, route, null, null);
-        sub.weight = weight;
-        return sub;
+    SubjectRewrite rewrite() {
+        return rewrite;
     }
 
-    public static SubscriptionEntry shadow(
-            LocalAccount account, String pattern, SubscriptionEntry of, SubjectRewrite rewrite) {
-        SubscriptionEntry original = of.original;
-        SubjectRewrite all = of.rewrite == null ? rewrite : subject -> of.rewrite.rewrite(rewrite.rewrite(subject));
-        return new SubscriptionEntry(
-                account,
-                pattern,
-                original.queue,
-                original.sid,
-                original.connection,
-                original.target,
-                null,
-                all,
-                original);
+    SubscriptionEntry original() {
+        return original;
+    }
+
+    public DenyFilter filter() {
+        return filter;
+    }
+
+    public void setFilter(DenyFilter changed) {
+        filter = changed;
+    }
+
+    /** Whether it is a function of the server with this scope. */
+    boolean hasScope(SubscriptionTarget.Scope scope) {
+        return target instanceof SubscriptionTarget.Handler handler && handler.scope() == scope;
+    }
+
+    /** Whether it counts among the subscriptions of the tenant's clients. */
+    boolean isCounted() {
+        return !isShadow() && target instanceof SubscriptionTarget.Client client && !client.management();
     }
 
     /** Marks it as gone; false when it was already. */
-    public boolean markRemoved() {
+    boolean markRemoved() {
         return REMOVED.compareAndSet(this, false, true);
     }
 
-    public boolean isRemoved() {
+    boolean isRemoved() {
         return removed;
     }
 
     /** Whether interest listeners are told of it. */
-    public boolean isReported() {
-        return !isShadow() && (connection != null || listed);
+    boolean isReported() {
+        return !isShadow()
+                && (target instanceof SubscriptionTarget.Client || hasScope(SubscriptionTarget.Scope.IMPORTS));
     }
 
     /** Whether it is another node's. */
-    public boolean isRemote() {
-        return route != null;
+    boolean isRemote() {
+        return target instanceof SubscriptionTarget.Remote;
     }
 
     /** Whether other nodes are told of it. */
-    public boolean isPropagated() {
-        return route == null && !local;
+    boolean isPropagated() {
+        return !isRemote() && !hasScope(SubscriptionTarget.Scope.NODE);
     }
 
     public int weight() {
         return weight;
     }
 
-    /** Takes over a new number of members on the other node. */
+    /** Sets the members of the queue group on the other node, 1 without a group. */
     public void reweigh(int members) {
         weight = members;
-        account.tree.invalidate(pattern);
+        account.graph().invalidate(pattern);
     }
 
-    public boolean isShadow() {
+    boolean isShadow() {
         return original != this;
     }
 
-    /**
-     * Asks for leave to deliver once more.
-     *
-     * @return 0 when it must not be delivered, 1 when it may, 2 when it may and this is the last one
-     */
-    public int claim(boolean onOwnLoop) {
+    /** Counts one more delivery, unless the subscription has reached its maximum. */
+    public Claim claim(boolean onOwnLoop) {
         SubscriptionEntry counting = original;
         long limit = counting.max;
         if (limit > 0) {
             long number = (long) CLAIMED.getAndAdd(counting, 1L) + 1;
-            return number > limit ? 0 : number == limit ? 2 : 1;
+            return number > limit ? Claim.REFUSED : number == limit ? Claim.LAST : Claim.GRANTED;
         }
         if (onOwnLoop) {
             counting.deliveredLocally++;
         } else {
             REMOTE.getAndAdd(counting, 1L);
         }
-        return 1;
+        return Claim.GRANTED;
     }
 
     /** Sets the number of deliveries after which it ends; on the connection's loop. False when it is reached already. */
@@ -233,24 +201,24 @@ public final class SubscriptionEntry implements Subscription {
 
     @Override
     public String sid() {
-        return sid;
+        return target instanceof SubscriptionTarget.Client client ? client.sid() : "";
     }
 
     @Override
     public Connection connection() {
-        return connection;
+        return target instanceof SubscriptionTarget.Client client ? client.client() : null;
     }
 
     @Override
-    public Account account() {
+    public RoutingAccount account() {
         return account;
     }
 
     @Override
     public void remove() {
-        account.remove(this);
-        if (connection != null && !isShadow()) {
-            connection.forget(this);
+        account.graph().remove(this);
+        if (target instanceof SubscriptionTarget.Client client && !isShadow()) {
+            client.client().forget(this);
         }
     }
 }

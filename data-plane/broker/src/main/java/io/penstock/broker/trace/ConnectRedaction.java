@@ -1,8 +1,9 @@
 package io.penstock.broker.trace;
 
+import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.penstock.broker.client.ConnectJson;
+import com.fasterxml.jackson.core.StreamReadConstraints;
 import java.io.IOException;
 import java.util.Locale;
 import java.util.Set;
@@ -14,13 +15,18 @@ public final class ConnectRedaction {
 
     private static final String BLOT = "\"[REDACTED]\"";
 
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .streamReadConstraints(
+                    StreamReadConstraints.builder().maxNestingDepth(16).build())
+            .build();
+
     private ConnectRedaction() {}
 
     /** Appends the text; from where it cannot be read, nothing of it is shown. */
     public static void append(StringBuilder out, byte[] bytes, int offset, int length) {
         int shown = offset;
         int end = offset + length;
-        try (JsonParser json = ConnectJson.JSON.createParser(bytes, offset, length)) {
+        try (JsonParser json = JSON.createParser(bytes, offset, length)) {
             if (json.nextToken() != JsonToken.START_OBJECT) {
                 throw new IOException("no object");
             }

@@ -1,7 +1,9 @@
 package io.penstock.broker.trace;
 
+import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.options.TraceOptions;
 import io.penstock.broker.routing.Envelope;
+import io.penstock.broker.transport.Slice;
 import io.penstock.protocol.ProtocolTap;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
@@ -48,50 +50,49 @@ public final class ProtocolTrace implements ProtocolTap {
     }
 
     /** A message goes to it. */
-    public void delivered(
-            Envelope message, boolean headers, String sid, byte[] subject, int subjectOffset, int subjectLength) {
-        boolean withHeaders = headers && message.headerLength > 0;
+    public void delivered(Envelope message, boolean headers, String sid, Slice subject) {
+        boolean withHeaders = headers && message.headersLength() > 0;
         StringBuilder line = begin(OUT).append(withHeaders ? "[HMSG " : "[MSG ");
-        LogText.appendPlain(line, subject, subjectOffset, subjectOffset + subjectLength);
+        append(line, subject);
         line.append(' ').append(sid).append(' ');
-        if (message.replyLength > 0) {
-            LogText.appendPlain(
-                    line, message.replyBytes, message.replyOffset, message.replyOffset + message.replyLength);
+        if (!message.replySlice().isEmpty()) {
+            append(line, message.replySlice());
             line.append(' ');
         }
         if (withHeaders) {
-            line.append(message.headerLength).append(' ');
+            line.append(message.headersLength()).append(' ');
         }
-        line.append(withHeaders ? message.contentLength() : message.payloadLength);
+        line.append(withHeaders ? message.content().length() : message.payloadLength());
         end(line.append(']'));
         content(OUT, message, withHeaders);
     }
 
     /** A part of the server publishes one. */
-    public static void published(TraceOptions options, Envelope message) {
-        String part = message.internalOrigin.kind().text().toUpperCase(Locale.ROOT);
+    public static void published(TraceOptions options, ConnectionKind kind, Envelope message) {
+        String part = kind.text().toUpperCase(Locale.ROOT);
         new ProtocolTrace(options, () -> part).published(message);
     }
 
     private void published(Envelope message) {
-        StringBuilder line = begin(IN).append(message.headerLength > 0 ? "[HPUB " : "[PUB ");
-        LogText.appendPlain(
-                line, message.subjectBytes, message.subjectOffset, message.subjectOffset + message.subjectLength);
+        StringBuilder line = begin(IN).append(message.headersLength() > 0 ? "[HPUB " : "[PUB ");
+        append(line, message.subjectSlice());
         line.append(' ');
-        LogText.appendPlain(line, message.replyBytes, message.replyOffset, message.replyOffset + message.replyLength);
+        append(line, message.replySlice());
         line.append(' ');
-        if (message.headerLength > 0) {
-            line.append(message.headerLength).append(' ');
+        if (message.headersLength() > 0) {
+            line.append(message.headersLength()).append(' ');
         }
-        end(line.append(message.contentLength()).append(']'));
+        end(line.append(message.content().length()).append(']'));
         content(IN, message, true);
     }
 
     private void content(String direction, Envelope message, boolean withHeaders) {
-        int headers = withHeaders ? message.headerLength : 0;
-        byte[] all = new byte[headers + message.payloadLength];
-        System.arraycopy(message.headerBytes, message.headerOffset, all, 0, headers);
-        System.arraycopy(message.payloadBytes, message.payloadOffset, all, headers, message.payloadLength);
+        int headers = withHeaders ? message.headersLength() : 0;
+        byte[] all = new byte[headers + message.payloadLength()];
+        if (withHeaders) {
+            message.copyHeaders(all, 0);
+        }
+        message.copyPayload(all, headers);
         content(direction, all, 0, headers, all.length);
     }
 
@@ -145,5 +146,9 @@ public final class ProtocolTrace implements ProtocolTap {
 
     private void end(StringBuilder line) {
         options.lines().accept(line.toString());
+    }
+
+    private static void append(StringBuilder line, Slice text) {
+        LogText.appendPlain(line, text.bytes(), text.offset(), text.offset() + text.length());
     }
 }

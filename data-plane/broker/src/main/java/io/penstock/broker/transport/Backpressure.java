@@ -1,7 +1,6 @@
 package io.penstock.broker.transport;
 
 import io.netty.util.concurrent.ScheduledFuture;
-import io.penstock.broker.routing.Envelope;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -31,6 +30,7 @@ public final class Backpressure {
     private volatile long maxPending;
     private volatile long stallFrom;
     private volatile long softFrom;
+    private volatile boolean dropsWhenLate;
 
     /** Publishers that wait until this receiver has caught up. */
     private final Queue<SocketConnection> waiting = new ConcurrentLinkedQueue<>();
@@ -48,8 +48,12 @@ public final class Backpressure {
         this.holds = holds;
     }
 
-    /** @param bytes that may wait before the receiver is closed */
-    public void apply(long bytes) {
+    /**
+     * @param bytes that may wait before the receiver is closed
+     * @param drops whether a receiver that lags loses messages instead of stalling their publisher
+     */
+    public void apply(long bytes, boolean drops) {
+        dropsWhenLate = drops;
         maxPending = bytes;
         stallFrom = maxPending / 4 * 3;
         softFrom = Math.min(SOFT_PENDING, maxPending / 4);
@@ -62,17 +66,17 @@ public final class Backpressure {
     // As a receiver.
 
     /** Whether one more message may be added for this receiver. Called for every delivery, from any lane. */
-    boolean admits(Lane from, Envelope message) {
+    boolean admits(Lane from, SocketConnection publisher) {
         long pending = connection.outbound.pending();
-        return pending <= softFrom || press(from, message, pending);
+        return pending <= softFrom || press(from, publisher, pending);
     }
 
-    private boolean press(Lane from, Envelope message, long pending) {
+    private boolean press(Lane from, SocketConnection publisher, long pending) {
         boolean late = pending > stallFrom;
-        if (late && connection.engine.options().noFastProducerStall()) {
+        if (late && dropsWhenLate) {
             return false;
         }
-        SocketConnection publisher = message.publisher;
+
         if (publisher == null || publisher == connection || publisher.lane != from) {
             return true;
         }
@@ -130,7 +134,7 @@ public final class Backpressure {
 
     private void stall(long nanos) {
         if (stallTimer == null) {
-            connection.engine.counters().stalledClients.increment();
+            connection.stalled();
             holds.add(ReadHolds.STALLED);
             stallTimer = connection.lane.loop.schedule(
                     () -> {

@@ -1,27 +1,22 @@
 package io.penstock.broker.transport;
 
 import io.netty.buffer.ByteBufAllocator;
-import io.penstock.broker.routing.Envelope;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A thread that routes messages, with all it needs to do so without locks: frames, outboxes and memory. Each event loop
+ * A thread that routes messages, with all it needs to do so without locks: outboxes and memory. Each event loop
  * is one; threads of the server share a few others, each under a lock.
  */
 public abstract class Lane {
     static final int SMALL_BLOCK = 2 * 1024;
-    public static final int LARGE_BLOCK = 64 * 1024;
-    /** How often a message may be forwarded from account to account. */
-    static final int MAX_DEPTH = 16;
+    static final int LARGE_BLOCK = 64 * 1024;
 
     private static final int KEPT_BLOCKS = 64;
 
     public final int index;
 
-    private final Envelope[] frames = new Envelope[MAX_DEPTH];
-    private int depth;
     private final List<Outbox> touched = new ArrayList<>();
     private final ArrayDeque<byte[]> small = new ArrayDeque<>();
     private final ArrayDeque<byte[]> large = new ArrayDeque<>();
@@ -33,23 +28,10 @@ public abstract class Lane {
     Lane(int index, long seed) {
         this.index = index;
         this.random = seed | 1;
-        for (int i = 0; i < MAX_DEPTH; i++) {
-            frames[i] = new Envelope(this);
-        }
     }
 
     public static ByteBufAllocator allocator() {
         return ByteBufAllocator.DEFAULT;
-    }
-
-    /** A frame for one more message, or null when messages beget messages too deeply. */
-    public final Envelope begin() {
-        return depth == MAX_DEPTH ? null : frames[depth++];
-    }
-
-    public final void end(Envelope frame) {
-        frame.done();
-        depth--;
     }
 
     /** A number from 0 to {@code bound}, exclusive: quick, not secret. */

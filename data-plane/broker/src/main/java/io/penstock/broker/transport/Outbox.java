@@ -1,13 +1,6 @@
 package io.penstock.broker.transport;
 
 import io.netty.buffer.ByteBuf;
-import io.penstock.broker.account.LocalAccount;
-import io.penstock.broker.cluster.RouteConnection;
-import io.penstock.broker.routing.AccountLane;
-import io.penstock.broker.routing.Digits;
-import io.penstock.broker.routing.Envelope;
-import io.penstock.broker.routing.SubscriptionEntry;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -23,9 +16,6 @@ public final class Outbox {
     private static final int DIRECT_FROM = 512;
 
     private static final int BUFFER_BYTES = 64 * 1024;
-
-    /** Room for "HMSG ", sizes, blanks and line ends. */
-    private static final int OVERHEAD = 5 + 1 + 1 + 10 + 1 + 10 + 2 + 2;
 
     private final SocketConnection connection;
     private final Lane lane;
@@ -60,143 +50,46 @@ public final class Outbox {
         this.lane = lane;
     }
 
-    /** Adds a message for a client, under the subject it is to be shown. */
-    public void message(Envelope message, SubscriptionEntry sub, byte[] subject, int subjectOffset, int subjectLength) {
-        boolean withHeaders = message.headerLength > 0 && connection.headers;
-        int content = withHeaders ? message.contentLength() : message.payloadLength;
-        boolean ready = message.tailOffset >= 0 && (withHeaders || message.headerLength == 0);
-        int head = subjectLength + sub.sidField.length + OVERHEAD + message.replyLength;
-        if (connection.tracksReplies && message.replyLength > 0) {
-            addReply(message);
-        }
-        byte[] out = reserve(content < DIRECT_FROM ? head + content : head);
-        length = writeHead(out, length, withHeaders, sub, subject, subjectOffset, subjectLength);
-        if (!ready) {
-            length = writeSizes(out, writeReply(out, length, message), message, withHeaders);
-        }
-        content(message, withHeaders, ready, content);
+    /** Returns an array with room at {@link #position} for an encoder to write a message's head. */
+    public byte[] beginMessage(int headBytes, Content content, Content.Form form) {
+        int size = content.encodedLength(form);
+        return reserve(size < DIRECT_FROM ? headBytes + size : headBytes);
     }
 
-    /**
-     * Adds a message for another node.
-     *
-     * @param node its place in the message's route
-     * @param queues how many queue groups of which a member there gets it
-     */
-    public void routed(Envelope message, RouteConnection route, int node, int queues) {
-        boolean withHeaders = message.headerLength > 0;
-        int content = message.contentLength();
-        boolean ready = message.tailOffset >= 0 && message.shown == null && queues == 0;
-        byte[] account = message.account.routePrefix();
-        int head = account.length + message.subjectLength + OVERHEAD + message.replyLength + 2;
-        head += message.shown == null ? 0 : message.shown.length + 3;
-        for (int i = 0; queues > 0 && i < message.chosen; i++) {
-            head += message.chosenNode[i] == node ? message.chosenQueue[i].length + 1 : 0;
-        }
-        byte[] out = reserve(content < DIRECT_FROM ? head + content : head);
-        int p = length;
-        out[p] = (byte) (withHeaders ? 'H' : 'R');
-        out[p + 1] = 'M';
-        out[p + 2] = 'S';
-        out[p + 3] = 'G';
-        out[p + 4] = ' ';
-        p += 5;
-        if (!route.isDedicated()) {
-            p = copy(account, 0, account.length, out, p);
-        }
-        p = copy(message.subjectBytes, message.subjectOffset, message.subjectLength, out, p);
-        out[p++] = ' ';
-        if (message.shown != null) {
-            out[p++] = '=';
-            out[p++] = ' ';
-            p = copy(message.shown, 0, message.shown.length, out, p);
-            out[p++] = ' ';
-        }
-        if (queues > 0) {
-            p = writeQueues(out, p, message, node);
-        } else if (!ready) {
-            p = writeReply(out, p, message);
-        }
-        length = ready ? p : writeSizes(out, p, message, withHeaders);
-        content(message, withHeaders, ready, content);
+    public int position() {
+        return length;
     }
 
-    private static int writeQueues(byte[] out, int at, Envelope message, int node) {
-        int p = at;
-        out[p++] = (byte) (message.replyLength > 0 ? '+' : '|');
-        out[p++] = ' ';
-        p = writeReply(out, p, message);
-        for (int i = 0; i < message.chosen; i++) {
-            if (message.chosenNode[i] == node) {
-                byte[] queue = message.chosenQueue[i];
-                p = copy(queue, 0, queue.length, out, p);
-                out[p++] = ' ';
-            }
-        }
-        return p;
-    }
-
-    private static int copy(byte[] from, int offset, int count, byte[] out, int at) {
-        System.arraycopy(from, offset, out, at, count);
-        return at + count;
-    }
-
-    /** Adds what follows the head; when it is not ready the sizes are part of the head. */
-    private void content(Envelope message, boolean withHeaders, boolean ready, int content) {
-        if (content < DIRECT_FROM) {
-            small(message, withHeaders, ready);
+    /** Adds the content behind a head that ends at {@code headEnd}. */
+    public void endMessage(int headEnd, Content content, Content.Form form) {
+        length = headEnd;
+        int size = content.encodedLength(form);
+        if (size < DIRECT_FROM) {
+            length = content.copyTo(block, headEnd, form);
             blockMessages++;
-            blockBytes += content;
-        } else if (content < SHARED_FROM) {
-            ByteBuf target = moveToBuffer(ready ? message.tailLength : message.contentLength() + 2);
-            if (ready) {
-                target.writeBytes(message.tailBytes, message.tailOffset, message.tailLength);
-            } else {
-                writeContent(target, message, withHeaders);
-            }
-            messages++;
-            messageBytes += content;
+            blockBytes += content.billedLength(form);
+            return;
+        }
+        if (size < SHARED_FROM) {
+            content.copyTo(moveToBuffer(size), form);
         } else {
             handOverBlock();
-            messages++;
-            messageBytes += content;
-            large(message, withHeaders, ready);
+        }
+        messages++;
+        messageBytes += content.billedLength(form);
+        if (size >= SHARED_FROM) {
+            large(content, form);
         }
     }
 
-    private void small(Envelope message, boolean withHeaders, boolean ready) {
-        byte[] out = block;
-        int p = length;
-        if (ready) {
-            length = copy(message.tailBytes, message.tailOffset, message.tailLength, out, p);
+    private void large(Content content, Content.Form form) {
+        if (form == Content.Form.TAIL) {
+            pass(content.sharedTail().retainedDuplicate());
             return;
         }
-        if (withHeaders) {
-            p = copy(message.headerBytes, message.headerOffset, message.headerLength, out, p);
-        }
-        p = copy(message.payloadBytes, message.payloadOffset, message.payloadLength, out, p);
-        out[p++] = '\r';
-        out[p++] = '\n';
-        length = p;
-    }
-
-    private void large(Envelope message, boolean withHeaders, boolean ready) {
-        if (ready) {
-            pass(message.sharedTail().retainedDuplicate());
-            return;
-        }
-        int size = (withHeaders ? message.headerLength : 0) + message.payloadLength + 2;
-        ByteBuf content = Lane.allocator().directBuffer(size);
-        writeContent(content, message, withHeaders);
-        pass(content);
-    }
-
-    private static void writeContent(ByteBuf target, Envelope message, boolean withHeaders) {
-        if (withHeaders) {
-            target.writeBytes(message.headerBytes, message.headerOffset, message.headerLength);
-        }
-        target.writeBytes(message.payloadBytes, message.payloadOffset, message.payloadLength);
-        target.writeByte('\r').writeByte('\n');
+        ByteBuf bytes = Lane.allocator().directBuffer(content.encodedLength(form));
+        content.copyTo(bytes, form);
+        pass(bytes);
     }
 
     /** Moves the block's bytes to a buffer that has room for {@code more} as well. */
@@ -222,59 +115,12 @@ public final class Outbox {
         return buffer;
     }
 
-    private static int writeHead(
-            byte[] out,
-            int at,
-            boolean withHeaders,
-            SubscriptionEntry sub,
-            byte[] subject,
-            int subjectOffset,
-            int subjectLength) {
-        int p = at;
-        if (withHeaders) {
-            out[p++] = 'H';
-        }
-        out[p] = 'M';
-        out[p + 1] = 'S';
-        out[p + 2] = 'G';
-        out[p + 3] = ' ';
-        p += 4;
-        System.arraycopy(subject, subjectOffset, out, p, subjectLength);
-        p += subjectLength;
-        byte[] sid = sub.sidField;
-        System.arraycopy(sid, 0, out, p, sid.length);
-        return p + sid.length;
-    }
-
-    private static int writeReply(byte[] out, int at, Envelope message) {
-        if (message.replyLength == 0) {
-            return at;
-        }
-        int p = copy(message.replyBytes, message.replyOffset, message.replyLength, out, at);
-        out[p++] = ' ';
-        return p;
-    }
-
-    private static int writeSizes(byte[] out, int at, Envelope message, boolean withHeaders) {
-        int p = at;
-        if (withHeaders) {
-            p = Digits.write(out, p, message.headerLength);
-            out[p++] = ' ';
-            p = Digits.write(out, p, message.contentLength());
-        } else {
-            p = Digits.write(out, p, message.payloadLength);
-        }
-        out[p++] = '\r';
-        out[p++] = '\n';
-        return p;
-    }
-
-    private void addReply(Envelope message) {
+    /** Notes a reply subject that the receiver of the next message may publish to. */
+    public void addReply(String reply) {
         if (replies == null) {
             replies = new ArrayList<>();
         }
-        replies.add(
-                new String(message.replyBytes, message.replyOffset, message.replyLength, StandardCharsets.ISO_8859_1));
+        replies.add(reply);
     }
 
     /** Adds bytes that are no message. */
@@ -330,11 +176,8 @@ public final class Outbox {
 
     private void pass(ByteBuf bytes) {
         Transfer transfer = new Transfer(connection, bytes, messages, messageBytes, replies);
-        LocalAccount account = connection.boundAccount();
-        if (account != null && messages > 0) {
-            AccountLane counters = account.lane(lane);
-            counters.outMessages += messages;
-            counters.outBytes += messageBytes;
+        if (messages > 0) {
+            connection.countOutput(lane, messages, messageBytes);
         }
         messages = 0;
         messageBytes = 0;

@@ -6,9 +6,6 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
 import io.penstock.broker.ClosedReason;
-import io.penstock.broker.account.LocalAccount;
-import io.penstock.broker.node.BrokerNode;
-import io.penstock.broker.routing.Envelope;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,7 +20,6 @@ public abstract class SocketConnection {
 
     private static final long CLOSE_TIMEOUT_MILLIS = 2000;
 
-    public final BrokerNode engine;
     public final LoopLane lane;
     public final OutboundQueue outbound;
     public final Backpressure backpressure;
@@ -31,12 +27,6 @@ public abstract class SocketConnection {
     private final ReadHolds holds;
     /** One for each lane; a slot is touched by its lane only. */
     private final Outbox[] outboxes;
-
-    /** Whether it takes header blocks. Written by the loop before the connection is in any graph; read by all lanes. */
-    public boolean headers;
-
-    /** Whether it must be told which reply subjects it was given. */
-    public volatile boolean tracksReplies;
 
     private volatile boolean closing;
     private final Instant started = Instant.now();
@@ -50,12 +40,12 @@ public abstract class SocketConnection {
     private final AtomicLong outBytes = new AtomicLong();
 
     @SuppressWarnings("this-escape") // The parts keep the reference and call nothing while they are constructed.
-    protected SocketConnection(BrokerNode engine, LoopLane lane, Channel channel, long pingNanos, int pingMax) {
-        this.engine = engine;
+    protected SocketConnection(Lanes lanes, LoopLane lane, Channel channel, long pingNanos, int pingMax) {
+
         this.lane = lane;
         this.channel = channel;
         this.outbound = new OutboundQueue(this);
-        this.outboxes = new Outbox[engine.lanes().count()];
+        this.outboxes = new Outbox[lanes.count()];
         this.holds = new ReadHolds(channel);
         this.backpressure = new Backpressure(this, holds);
         this.keepAlive = new KeepAlive(this, pingNanos, pingMax);
@@ -86,10 +76,8 @@ public abstract class SocketConnection {
         return false;
     }
 
-    /** The account whose counters its messages go into, or null. */
-    public LocalAccount boundAccount() {
-        return null;
-    }
+    /** Messages were handed over for it; on the thread of that lane. */
+    protected void countOutput(Lane from, int messages, long bytes) {}
 
     /** Before bytes from a lane are queued. */
     public void beforeTake(Transfer transfer) {}
@@ -108,10 +96,17 @@ public abstract class SocketConnection {
         return outbox;
     }
 
-    /** Whether a message may be added; a receiver that lags slows the publisher, or loses the message. */
-    public boolean takesMore(Lane from, Envelope message) {
-        return !closing && backpressure.admits(from, message);
+    /**
+     * Whether a message may be added; a receiver that lags slows the publisher, or loses the message.
+     *
+     * @param publisher null when the message is not from a client of this node
+     */
+    public boolean takesMore(Lane from, SocketConnection publisher) {
+        return !closing && backpressure.admits(from, publisher);
     }
+
+    /** It was stalled for the sake of a receiver that lags. */
+    protected void stalled() {}
 
     /** Takes bytes from a lane and brings them to this connection's loop. */
     public void accept(Lane from, Transfer transfer) {

@@ -11,6 +11,7 @@ import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.netty.util.ReferenceCountUtil;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.client.ClientConnection;
+import io.penstock.broker.context.NodeState;
 import io.penstock.broker.transport.ErrorText;
 import java.nio.charset.StandardCharsets;
 import java.util.zip.DataFormatException;
@@ -30,6 +31,7 @@ public final class WebSocketFraming extends ChannelDuplexHandler implements WebS
     private static final int LOGIN_BYTES = 128 * 1024;
 
     private final ClientConnection connection;
+    private final NodeState node;
     private final int maxFrame;
     private final WebSocketReader reader;
     private ChannelHandlerContext own;
@@ -49,8 +51,9 @@ public final class WebSocketFraming extends ChannelDuplexHandler implements WebS
     private String closeText;
 
     /** @param maxFrame payload bytes of one outbound frame */
-    WebSocketFraming(ClientConnection connection, int maxFrame, boolean masked, boolean compressed) {
+    WebSocketFraming(ClientConnection connection, NodeState node, int maxFrame, boolean masked, boolean compressed) {
         this.connection = connection;
+        this.node = node;
         this.maxFrame = maxFrame;
         this.reader = new WebSocketReader(this, masked, compressed);
     }
@@ -90,7 +93,7 @@ public final class WebSocketFraming extends ChannelDuplexHandler implements WebS
         try {
             inflater.inflate(bytes, last);
         } catch (DataFormatException e) {
-            connection.engine.log(connection, "a compressed message cannot be read: {}", e.getMessage());
+            connection.log("a compressed message cannot be read: {}", e.getMessage());
             end(ClosedReason.READ_ERROR);
         }
         if (last && connection.session.isConnected()) {
@@ -100,7 +103,7 @@ public final class WebSocketFraming extends ChannelDuplexHandler implements WebS
 
     private boolean passInflated(ByteBuf bytes) {
         inflated += bytes.readableBytes();
-        long payload = connection.engine.options().maxPayload();
+        long payload = node.options().maxPayload();
         long most = connection.session.isConnected() ? PAYLOADS_PER_MESSAGE * payload : payload + LOGIN_BYTES;
         if (inflated > Math.min(most, MAX_INFLATED)) {
             reader.stop();
@@ -151,7 +154,7 @@ public final class WebSocketFraming extends ChannelDuplexHandler implements WebS
 
     @Override
     public void violation(String text) {
-        connection.engine.log(connection, "WebSocket protocol error: {}", text);
+        connection.log("WebSocket protocol error: {}", text);
         closeStatus = WebSocketReader.PROTOCOL_ERROR;
         closeText = text;
         end(ClosedReason.PROTOCOL_VIOLATION);
@@ -175,7 +178,7 @@ public final class WebSocketFraming extends ChannelDuplexHandler implements WebS
     }
 
     /** The last frame. */
-    public void writeClose(ClosedReason reason) {
+    void writeClose(ClosedReason reason) {
         CloseWebSocketFrame frame;
         if (closeStatus == WebSocketReader.NO_STATUS) {
             frame = new CloseWebSocketFrame();

@@ -29,12 +29,12 @@ import io.penstock.broker.ConnectionInfo;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.ConnectionType;
 import io.penstock.broker.client.ClientConnection;
+import io.penstock.broker.client.ClientContext;
 import io.penstock.broker.client.ClientInput;
-import io.penstock.broker.client.ClientListener;
 import io.penstock.broker.client.CookieCredentials;
 import io.penstock.broker.client.TlsStart;
-import io.penstock.broker.node.BrokerNode;
 import io.penstock.broker.options.WebSocketOptions;
+import io.penstock.broker.transport.ChannelSettings;
 import io.penstock.broker.transport.LoopLane;
 import io.penstock.broker.transport.TlsContexts;
 import java.net.InetAddress;
@@ -58,17 +58,17 @@ public final class WebSocketListener {
     private static final int MAX_FRAME = 64 * 1024 * 1024;
     private static final String NO_MASKING = "Nats-No-Masking";
 
-    private final BrokerNode engine;
+    private final ClientContext shared;
 
-    public WebSocketListener(BrokerNode engine) {
-        this.engine = engine;
+    public WebSocketListener(ClientContext shared) {
+        this.shared = shared;
     }
 
     public void accept(Channel channel, LoopLane lane) {
-        ClientListener.tune(channel);
-        WebSocketOptions options = engine.options().webSocket();
+        ChannelSettings.apply(channel);
+        WebSocketOptions options = shared.options().webSocket();
         ChannelPipeline pipeline = channel.pipeline();
-        TlsContexts tls = engine.webSocketTls();
+        TlsContexts tls = shared.access().webSocketTls();
         if (tls != null) {
             pipeline.addFirst("tls", tls.handler());
         }
@@ -171,7 +171,7 @@ public final class WebSocketListener {
 
         private void begin(Channel channel, HttpHeaders headers, boolean masked, boolean compressed) {
             ChannelPipeline pipeline = channel.pipeline();
-            ClientConnection connection = new ClientConnection(engine, lane, channel, describe(pipeline));
+            ClientConnection connection = new ClientConnection(shared, lane, channel, describe(pipeline));
             if (client.equals(peer.getAddress())) {
                 connection.setForwardedFor(WebSocketUpgrade.claimedAddress(headers));
             }
@@ -187,19 +187,23 @@ public final class WebSocketListener {
             }
             boolean browser = headers.get(HttpHeaderNames.USER_AGENT, "").startsWith("Mozilla/");
             WebSocketFraming framing = new WebSocketFraming(
-                    connection, browser ? WebSocketFraming.BROWSER_FRAME : MAX_FRAME, masked, compressed);
+                    connection,
+                    shared.node(),
+                    browser ? WebSocketFraming.BROWSER_FRAME : MAX_FRAME,
+                    masked,
+                    compressed);
             pipeline.addLast("framing", framing);
             pipeline.addLast("client", new ClientInput(connection));
-            connection.setFraming(framing);
+            connection.setFarewell(framing::writeClose);
             // The scheduled time-out keeps this handler, and with it the request, for a while.
             request = null;
             pipeline.remove(this);
             HttpServerCodec http = pipeline.get(HttpServerCodec.class);
             http.removeOutboundHandler();
             if (tls != null && !tls.isPinned(connection.info().peerCertificates())) {
-                engine.log(connection, "the client's certificate is not pinned: {}", "pinned_certs");
+                connection.log("the client's certificate is not pinned: {}", "pinned_certs");
                 connection.close(ClosedReason.TLS_HANDSHAKE_FAILURE);
-            } else if (engine.admit(connection)) {
+            } else if (shared.clients().admit(connection)) {
                 connection.session.start();
             }
             // Last: what the codec has read beyond the request goes to the handlers that stand behind it now.
@@ -208,12 +212,12 @@ public final class WebSocketListener {
 
         private ConnectionInfo describe(ChannelPipeline pipeline) {
             ConnectionInfo info = new ConnectionInfo(
-                    engine.nextId(),
+                    shared.node().nextId(),
                     ConnectionKind.CLIENT,
                     ConnectionType.WEBSOCKET,
                     client.getHostAddress(),
                     peer.getPort(),
-                    engine.newNonce(),
+                    shared.access().newNonce(),
                     false,
                     null,
                     null,

@@ -20,7 +20,7 @@ public final class BenchMain {
                 .build();
         ServerIdentity identity =
                 new ServerIdentity("NBENCH", "bench", ServerIdentity.PROTOCOL_VERSION, null, null, null, "0.1.0");
-        Broker broker = BrokerNode.create(options, identity);
+        Broker broker = Brokers.create(identity, options);
         broker.start().toCompletableFuture().get();
         System.out.println("listening on " + broker.clientAddress());
         new CountDownLatch(1).await();

@@ -1,0 +1,94 @@
+package io.penstock.broker.context;
+
+import io.penstock.broker.ServerIdentity;
+import io.penstock.broker.options.BrokerOptions;
+import io.penstock.broker.route.NodeDescription;
+import java.net.InetSocketAddress;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The options, identity and addresses of this node as they are now. Safe for use from any thread. */
+public final class NodeState {
+    private final AtomicLong ids = new AtomicLong();
+
+    private volatile BrokerOptions options;
+    private volatile ServerIdentity identity;
+    private volatile String peerHost = "";
+    private volatile int peerPort;
+    private volatile InetSocketAddress clientAddress;
+    private volatile InetSocketAddress webSocketAddress;
+    private volatile boolean lameDuck;
+
+    public NodeState(BrokerOptions options, ServerIdentity identity) {
+        this.options = options;
+        this.identity = identity;
+    }
+
+    public BrokerOptions options() {
+        return options;
+    }
+
+    public void setOptions(BrokerOptions changed) {
+        options = changed;
+    }
+
+    public ServerIdentity identity() {
+        return identity;
+    }
+
+    public void renameCluster(String name) {
+        ServerIdentity old = identity;
+        identity = new ServerIdentity(
+                old.id(), old.name(), old.version(), name, old.domain(), old.xkey(), old.productVersion());
+    }
+
+    public void setPeerLink(String host, int port) {
+        peerHost = host;
+        peerPort = port;
+    }
+
+    /** Null until the client listener is open. */
+    public InetSocketAddress clientAddress() {
+        return clientAddress;
+    }
+
+    public void setClientAddress(InetSocketAddress bound) {
+        clientAddress = bound;
+    }
+
+    /** Null until the WebSocket listener is open. */
+    public InetSocketAddress webSocketAddress() {
+        return webSocketAddress;
+    }
+
+    public void setWebSocketAddress(InetSocketAddress bound) {
+        webSocketAddress = bound;
+    }
+
+    public boolean isLameDuck() {
+        return lameDuck;
+    }
+
+    public void enterLameDuck() {
+        lameDuck = true;
+    }
+
+    /** An id for a client connection or a route. */
+    public long nextId() {
+        return ids.incrementAndGet();
+    }
+
+    /** What this node tells others of itself. */
+    public NodeDescription describe() {
+        return new NodeDescription(
+                identity.name(),
+                identity.id(),
+                identity.cluster() == null ? "" : identity.cluster(),
+                identity.version(),
+                options.tags(),
+                options.metadata(),
+                options.jetStream(),
+                peerHost,
+                peerPort,
+                identity.domain() == null ? "" : identity.domain());
+    }
+}

@@ -1,0 +1,29 @@
+package io.penstock.broker.routing;
+
+import io.penstock.broker.Connection;
+import io.penstock.broker.transport.Lane;
+import io.penstock.broker.transport.Slice;
+import io.penstock.broker.transport.SocketConnection;
+
+/** A client connection as the router uses it. */
+public interface ClientEndpoint extends Connection {
+
+    /** Whether this lane is the connection's own event loop. */
+    boolean livesOn(Lane lane);
+
+    /** Whether the client receives its own messages. */
+    boolean echoes();
+
+    /** Whether a message may be delivered now; see {@link SocketConnection#takesMore}. */
+    boolean takesMore(Lane from, SocketConnection publisher);
+
+    /**
+     * Adds a message to the lane's output for this client.
+     *
+     * @param subject the subject that the client is shown
+     */
+    void deliver(Lane from, Envelope message, SubscriptionTarget.Client subscription, Slice subject);
+
+    /** A subscription of this client has left its graph; from any thread. */
+    void forget(SubscriptionEntry subscription);
+}

@@ -1,0 +1,281 @@
+package io.penstock.broker.routing;
+
+import io.penstock.broker.Connection;
+import io.penstock.broker.InterestListener;
+import io.penstock.broker.InterestStats;
+import io.penstock.broker.SubjectRewrite;
+import io.penstock.broker.Subscription;
+import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.transport.Lane;
+import io.penstock.broker.transport.Slice;
+import io.penstock.protocol.SubjectTree;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.LongAdder;
+
+/** The subscriptions of one account, and the delivery plans that each lane has derived from them. Any thread. */
+public final class InterestGraph {
+    private final SubjectTree<SubscriptionEntry> tree = new SubjectTree<>(SubscriptionEntry[]::new);
+    private final String account;
+    private final AccountLane[] lanes;
+    private final InterestWatches watches = new InterestWatches(tree);
+    private final List<InterestListener> listeners = new CopyOnWriteArrayList<>();
+    private final LocalInterest interest = new LocalInterest();
+    private final LongAdder remoteSubscriptions = new LongAdder();
+
+    /** Null on a node that stands alone. */
+    private final InterestAnnouncer announcer;
+
+    /** Shadows by the subscription they stand for. */
+    private final Map<SubscriptionEntry, List<SubscriptionEntry>> shadows = new ConcurrentHashMap<>();
+
+    /** Orders the calls of the listeners. */
+    private final Object lock = new Object();
+
+    /** Written under {@link #lock}. */
+    private volatile int clientSubscriptions;
+
+    /** @param announcer null on a node that stands alone */
+    public InterestGraph(String account, int lanes, InterestAnnouncer announcer) {
+        this.account = account;
+        this.lanes = new AccountLane[lanes];
+        this.announcer = announcer;
+    }
+
+    /** What the lane keeps for this account; on the lane's thread. */
+    public AccountLane lane(Lane lane) {
+        AccountLane state = lanes[lane.index];
+        if (state == null) {
+            state = new AccountLane();
+            lanes[lane.index] = state;
+        }
+        return state;
+    }
+
+    public Iterable<AccountLane> laneStates() {
+        List<AccountLane> states = new ArrayList<>();
+        for (AccountLane state : lanes) {
+            if (state != null) {
+                states.add(state);
+            }
+        }
+        return states;
+    }
+
+    /** The plan for a message's subject; on the lane's thread. */
+    DeliveryPlan plan(Lane lane, Envelope message) {
+        AccountLane state = lane(lane);
+        Slice subject = message.subjectSlice();
+        state.lookups++;
+        DeliveryPlan plan =
+                state.plans.get(tree, subject.bytes(), subject.offset(), subject.length(), message.subjectHash());
+        return plan != null ? plan : makePlan(state, message);
+    }
+
+    private DeliveryPlan makePlan(AccountLane state, Envelope message) {
+        byte[] bytes = message.subjectSlice().bytes();
+        int offset = message.subjectSlice().offset();
+        int length = message.subjectSlice().length();
+        state.misses++;
+        int subjectClass = SubjectTree.classOf(bytes, offset, length);
+        long stamp = tree.stamp(subjectClass);
+        DeliveryPlan plan =
+                DeliveryPlan.of(message.account(), tree.match(bytes, offset, length), bytes, offset, length);
+        state.plans.put(bytes, offset, length, message.subjectHash(), subjectClass, stamp, plan);
+        state.fanoutMax = Math.max(state.fanoutMax, plan.plain.length + plan.groups.length + plan.nodes.length);
+        return plan;
+    }
+
+    public void add(SubscriptionEntry sub) {
+        if (!sub.isReported()) {
+            // No lock: shadows are added while that of another account is held.
+            tree.add(sub.pattern(), sub.queue(), sub);
+        } else {
+            synchronized (lock) {
+                tree.add(sub.pattern(), sub.queue(), sub);
+                clientSubscriptions += sub.isCounted() ? 1 : 0;
+                for (InterestListener listener : listeners) {
+                    listener.subscribed(sub);
+                }
+            }
+        }
+        afterChange(sub, true);
+    }
+
+    public void remove(SubscriptionEntry sub) {
+        if (!sub.markRemoved()) {
+            return;
+        }
+        if (!sub.isReported()) {
+            tree.remove(sub.pattern(), sub.queue(), sub);
+        } else {
+            synchronized (lock) {
+                tree.remove(sub.pattern(), sub.queue(), sub);
+                clientSubscriptions -= sub.isCounted() ? 1 : 0;
+                for (InterestListener listener : listeners) {
+                    listener.unsubscribed(sub);
+                }
+            }
+        }
+        afterChange(sub, false);
+        List<SubscriptionEntry> orphans = shadows.remove(sub);
+        if (orphans != null) {
+            orphans.forEach(SubscriptionEntry::remove);
+        }
+    }
+
+    private void afterChange(SubscriptionEntry sub, boolean added) {
+        if (sub.isRemote()) {
+            remoteSubscriptions.add(added ? 1 : -1);
+        } else if (announcer != null && sub.isPropagated()) {
+            Interest told = new Interest(account, sub.pattern(), sub.queue());
+            if (added ? interest.add(told) : interest.remove(told)) {
+                announcer.interestChanged(told);
+            }
+        }
+        watches.changed(sub.pattern());
+    }
+
+    /** Adds a shadow of a subscription of this graph to the graph of {@code exporter}. */
+    public SubscriptionEntry addShadow(
+            SubscriptionEntry of, RoutingAccount exporter, String pattern, SubjectRewrite rewrite) {
+        SubscriptionEntry shadow = new SubscriptionEntry(exporter, pattern, of, rewrite);
+        shadows.compute(of, (key, before) -> {
+            List<SubscriptionEntry> all = before == null ? new ArrayList<>() : new ArrayList<>(before);
+            all.removeIf(SubscriptionEntry::isRemoved);
+            all.add(shadow);
+            return all;
+        });
+        exporter.graph().add(shadow);
+        if (of.isRemoved()) {
+            shadows.remove(of);
+            shadow.remove();
+        }
+        return shadow;
+    }
+
+    /** Drops cached plans of a subscription whose deny filter has changed, also in the accounts it imports from. */
+    public void filterChanged(SubscriptionEntry sub) {
+        tree.invalidate(sub.pattern());
+        for (SubscriptionEntry shadow : shadows.getOrDefault(sub, List.of())) {
+            shadow.account().graph().filterChanged(shadow);
+        }
+    }
+
+    void invalidate(String pattern) {
+        tree.invalidate(pattern);
+    }
+
+    /** What other nodes are told this one wants. */
+    public LocalInterest interest() {
+        return interest;
+    }
+
+    /** Has all interest announced again, after the account was removed. */
+    public void announceAll() {
+        if (announcer != null) {
+            List.copyOf(interest.all()).forEach(announcer::interestChanged);
+        }
+    }
+
+    public int clientSubscriptions() {
+        return clientSubscriptions;
+    }
+
+    /** Subscriptions of this node, without those of others. */
+    public int localSubscriptions() {
+        return tree.size() - remoteSubscriptions.intValue();
+    }
+
+    public Collection<Subscription> subscriptions() {
+        List<Subscription> all = new ArrayList<>();
+        tree.forEach(sub -> {
+            if (!sub.isRemote()) {
+                all.add(sub);
+            }
+        });
+        return all;
+    }
+
+    public boolean hasInterest(String subject) {
+        byte[] bytes = subject.getBytes(StandardCharsets.ISO_8859_1);
+        return tree.hasInterest(bytes, 0, bytes.length);
+    }
+
+    /** Whether a service import takes this subject of JetStream's API, on which nothing else subscribes locally. */
+    public boolean importsService(String subject) {
+        return Arrays.stream(tree.match(subject).plain()).anyMatch(sub -> sub.hasScope(SubscriptionTarget.Scope.NODE));
+    }
+
+    /** Whether a subscription names just this subject. */
+    public boolean hasSubscription(String subject) {
+        SubjectTree.Match<SubscriptionEntry> match = tree.match(subject);
+        return names(match.plain(), subject) || Arrays.stream(match.queues()).anyMatch(queue -> names(queue, subject));
+    }
+
+    private static boolean names(SubscriptionEntry[] subs, String subject) {
+        return Arrays.stream(subs).anyMatch(sub -> sub.pattern().equals(subject));
+    }
+
+    public void addInterestListener(InterestListener listener) {
+        synchronized (lock) {
+            tree.forEach(sub -> {
+                if (sub.isReported()) {
+                    listener.subscribed(sub);
+                }
+            });
+            listeners.add(listener);
+        }
+    }
+
+    public void removeInterestListener(InterestListener listener) {
+        listeners.remove(listener);
+    }
+
+    /** A subscription of this client without a queue group that matches a literal subject, or null. */
+    public SubscriptionEntry plainMatch(Connection client, String subject) {
+        for (SubscriptionEntry sub : tree.match(subject).plain()) {
+            if (client.equals(sub.connection()) && !sub.isShadow()) {
+                return sub;
+            }
+        }
+        return null;
+    }
+
+    public InternalClient.InternalSubscription watch(String subject, InternalClient.InterestWatcher watcher) {
+        return watches.watch(subject, watcher);
+    }
+
+    /** The figures of these graphs together. */
+    public static InterestStats stats(Collection<InterestGraph> graphs) {
+        long subscriptions = 0;
+        long cached = 0;
+        long inserts = 0;
+        long removes = 0;
+        long lookups = 0;
+        long misses = 0;
+        long fanoutMax = 0;
+        long out = 0;
+        for (InterestGraph graph : graphs) {
+            subscriptions += graph.localSubscriptions();
+            inserts += graph.tree.inserts();
+            removes += graph.tree.removes();
+            for (AccountLane lane : graph.laneStates()) {
+                cached += lane.plans.size();
+                lookups += lane.lookups;
+                misses += lane.misses;
+                out += lane.outMessages;
+                fanoutMax = Math.max(fanoutMax, lane.fanoutMax);
+            }
+        }
+        double hitRate = lookups == 0 ? 0 : (double) (lookups - misses) / lookups;
+        double averageFanout = lookups == 0 ? 0 : (double) out / lookups;
+        return new InterestStats(subscriptions, cached, inserts, removes, lookups, hitRate, fanoutMax, averageFanout);
+    }
+}

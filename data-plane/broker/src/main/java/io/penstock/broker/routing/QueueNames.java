@@ -1,0 +1,47 @@
+package io.penstock.broker.routing;
+
+import io.penstock.broker.transport.Slice;
+import java.util.Arrays;
+
+/** The queue groups that a message from another server is for. Reused; owned by the lane's thread. */
+public final class QueueNames {
+    private Slice[] names = {};
+    private int count;
+
+    void clear() {
+        count = 0;
+    }
+
+    public void add(byte[] bytes, int offset, int length) {
+        if (count == names.length) {
+            names = Arrays.copyOf(names, Math.max(4, count * 2));
+        }
+        if (names[count] == null) {
+            names[count] = new Slice();
+        }
+        names[count++].set(bytes, offset, length);
+    }
+
+    boolean contains(byte[] queue) {
+        for (int i = 0; i < count; i++) {
+            if (names[i].length() == queue.length && names[i].startsWith(queue)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether the last name is a {@link QueueRelay} mark. */
+    boolean isRelayed() {
+        return count > 1 && names[count - 1].at(0) == QueueRelay.MARK;
+    }
+
+    /** Sends the marks that the message came with on to the server at this place. */
+    void keepRelayMarks(QueueChoices choices, int place) {
+        for (int i = 0; i < count; i++) {
+            if (names[i].at(0) == QueueRelay.MARK) {
+                choices.add(place, names[i].toArray());
+            }
+        }
+    }
+}
