@@ -59,6 +59,7 @@
     <netty.version>4.2.18.Final</netty.version>
     <nimbus-jose-jwt.version>10.10</nimbus-jose-jwt.version>
     <openhtmltopdf.version>1.1.31</openhtmltopdf.version>
+    <pcollections.version>5.0.0</pcollections.version>
     <picocli.version>4.7.7</picocli.version>
     <prometheus.version>1.4.3</prometheus.version>
     <protobuf.version>3.25.5</protobuf.version>
