@@ -48,6 +48,10 @@
     </dependency>
     <dependency>
       <groupId>io.penstock</groupId>
+      <artifactId>penstock-protocol</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.penstock</groupId>
       <artifactId>penstock-claims</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

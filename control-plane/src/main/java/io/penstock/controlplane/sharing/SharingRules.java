@@ -5,6 +5,7 @@ import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.problem.ProblemException.InvalidParameter;
 import io.penstock.controlplane.web.SubjectPatterns;
+import io.penstock.protocol.Subjects;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,7 +20,7 @@ final class SharingRules {
         List<InvalidParameter> wrong = new ArrayList<>();
         boolean service = "service".equals(row.type);
         subject("subject", row.subject, wrong);
-        if (!wildcards && hasWildcards(row.subject)) {
+        if (!wildcards && Subjects.hasWildcard(row.subject)) {
             wrong.add(body("subject", "wildcards", "the account's limits do not allow exports with wildcards"));
         }
         if (!service && row.responseType != null) {
@@ -32,7 +33,7 @@ final class SharingRules {
             wrong.add(body("allow_trace", "service", "only for the export of a service"));
         }
         if (row.latencySubject != null
-                && (!SubjectPatterns.isPattern(row.latencySubject) || hasWildcards(row.latencySubject))) {
+                && (!SubjectPatterns.isPattern(row.latencySubject) || Subjects.hasWildcard(row.latencySubject))) {
             wrong.add(body("service_latency.subject", "subject", "a subject without wildcards"));
         }
         tokenPosition(row, wrong);
@@ -109,11 +110,11 @@ final class SharingRules {
     /** Uses every wildcard of the subject once, by `*` in order or by `$1`. */
     private static void localSubject(String subject, String local, List<InvalidParameter> wrong) {
         subject("local_subject", local, wrong);
-        if (endsOpen(subject) != endsOpen(local)) {
+        if (Subjects.endsInFullWildcard(subject) != Subjects.endsInFullWildcard(local)) {
             wrong.add(body("local_subject", "wildcards", "ends with > exactly when the subject does"));
         }
-        int wildcards = count(subject);
-        int references = count(local);
+        int wildcards = Subjects.tokenWildcards(subject);
+        int references = Subjects.tokenWildcards(local);
         for (String token : local.split("\\.", -1)) {
             if (token.matches("\\$\\d{1,3}")) {
                 references++;
@@ -125,22 +126,6 @@ final class SharingRules {
         if (references != wildcards) {
             wrong.add(body("local_subject", "wildcards", "uses every * of the subject once, as * or $1"));
         }
-    }
-
-    private static int count(String subject) {
-        int count = 0;
-        for (String token : subject.split("\\.", -1)) {
-            count += "*".equals(token) ? 1 : 0;
-        }
-        return count;
-    }
-
-    static boolean hasWildcards(String subject) {
-        return count(subject) > 0 || endsOpen(subject);
-    }
-
-    private static boolean endsOpen(String subject) {
-        return ">".equals(subject) || subject.endsWith(".>");
     }
 
     /** Any subject but those of the broker's own system. */

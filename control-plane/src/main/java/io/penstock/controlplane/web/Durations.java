@@ -2,14 +2,9 @@ package io.penstock.controlplane.web;
 
 import java.math.BigDecimal;
 import java.time.Duration;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Durations as the API writes them: `90s`, `15m`, `72h`, `1h30m`, `250ms`; `d` is read as 24 hours. */
 public final class Durations {
-    private static final Pattern WHOLE = Pattern.compile("(-?)((?:\\d{1,12}(?:\\.\\d{1,9})?(?:ns|us|µs|ms|s|m|h|d))+)");
-    private static final Pattern PART = Pattern.compile("(\\d{1,12}(?:\\.\\d{1,9})?)(ns|us|µs|ms|s|m|h|d)");
-
     private Durations() {}
 
     /** Fails with IllegalArgumentException on anything else, and beyond 292 years. */
@@ -18,23 +13,11 @@ public final class Durations {
     }
 
     public static long parseNanos(String text) {
-        if ("0".equals(text)) {
-            return 0;
-        }
-        Matcher whole = WHOLE.matcher(text);
-        if (!whole.matches()) {
-            throw new IllegalArgumentException("not a duration such as 90s, 15m or 72h: " + text);
-        }
-        BigDecimal sum = BigDecimal.ZERO;
-        Matcher part = PART.matcher(whole.group(2));
-        while (part.find()) {
-            sum = sum.add(new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(nanosOf(part.group(2)))));
-        }
         try {
-            long nanos = sum.setScale(0, java.math.RoundingMode.HALF_UP).longValueExact();
-            return whole.group(1).isEmpty() ? nanos : -nanos;
-        } catch (ArithmeticException tooLong) {
-            throw new IllegalArgumentException("the duration is longer than 292 years: " + text, tooLong);
+            return io.penstock.protocol.Durations.parseWithDays(text).toNanos();
+        } catch (IllegalArgumentException malformed) {
+            throw new IllegalArgumentException(
+                    "not a duration such as 90s, 15m or 72h, of at most 292 years: " + text, malformed);
         }
     }
 
@@ -66,17 +49,5 @@ public final class Durations {
                     .append('s');
         }
         return out.toString();
-    }
-
-    private static long nanosOf(String unit) {
-        return switch (unit) {
-            case "ns" -> 1L;
-            case "us", "µs" -> 1_000L;
-            case "ms" -> 1_000_000L;
-            case "s" -> 1_000_000_000L;
-            case "m" -> 60_000_000_000L;
-            case "h" -> 3_600_000_000_000L;
-            default -> 86_400_000_000_000L;
-        };
     }
 }

@@ -1,8 +1,9 @@
 package io.penstock.controlplane.web;
 
+import io.penstock.protocol.Subjects;
 import java.util.regex.Pattern;
 
-/** What subjects look like, and when two of them meet. Pure. */
+/** The subjects that the API accepts: those of the broker, without control characters and of bounded length. */
 public final class SubjectPatterns {
     private static final int LONGEST = 255;
     private static final Pattern FUNCTION = Pattern.compile("\\{\\{[^{}]*}}");
@@ -11,17 +12,10 @@ public final class SubjectPatterns {
 
     /** A subject, with wildcards or without. */
     public static boolean isPattern(String text) {
-        if (text == null || text.isEmpty() || text.length() > LONGEST) {
-            return false;
-        }
-        String[] tokens = text.split("\\.", -1);
-        for (int i = 0; i < tokens.length; i++) {
-            boolean blank = tokens[i].isEmpty() || tokens[i].chars().anyMatch(c -> c <= 0x20 || c == 0x7f);
-            if (blank || (">".equals(tokens[i]) && i < tokens.length - 1)) {
-                return false;
-            }
-        }
-        return true;
+        return text != null
+                && text.length() <= LONGEST
+                && text.chars().noneMatch(c -> c <= 0x20 || c == 0x7f)
+                && Subjects.isValidPattern(text);
     }
 
     /** A pattern that is not in the broker's own part of the subjects. */
@@ -36,37 +30,11 @@ public final class SubjectPatterns {
 
     /** Whether everything that `inner` matches is matched by `outer`. */
     public static boolean isWithin(String inner, String outer) {
-        String[] in = inner.split("\\.");
-        String[] out = outer.split("\\.");
-        for (int i = 0; i < out.length; i++) {
-            if (">".equals(out[i])) {
-                return in.length > i;
-            }
-            if (i >= in.length || ">".equals(in[i])) {
-                return false;
-            }
-            if (!"*".equals(out[i]) && !out[i].equals(in[i])) {
-                return false;
-            }
-        }
-        return in.length == out.length;
+        return Subjects.isSubset(inner, outer);
     }
 
     /** Whether some subject is matched by both. */
     public static boolean overlap(String one, String two) {
-        String[] a = one.split("\\.");
-        String[] b = two.split("\\.");
-        for (int i = 0; ; i++) {
-            if (i == a.length || i == b.length) {
-                return a.length == b.length;
-            }
-            if (">".equals(a[i]) || ">".equals(b[i])) {
-                return true;
-            }
-            boolean meet = "*".equals(a[i]) || "*".equals(b[i]) || a[i].equals(b[i]);
-            if (!meet) {
-                return false;
-            }
-        }
+        return Subjects.overlap(one, two);
     }
 }
