@@ -1,2 +1,2 @@
-/** Numbers and strings in byte arrays, as the files of stores hold them. */
+/** Numbers at known places in byte arrays, and a list of numbers without boxing. */
 package io.penstock.storage.codec;

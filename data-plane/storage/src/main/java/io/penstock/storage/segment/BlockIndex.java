@@ -1,8 +1,9 @@
 package io.penstock.storage.segment;
 
-import io.penstock.storage.codec.Decoder;
-import io.penstock.storage.codec.Encoder;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.storage.subject.Subject;
+import java.nio.charset.StandardCharsets;
 import java.util.IdentityHashMap;
 
 /**
@@ -29,8 +30,8 @@ public record BlockIndex(int count, String[] names, int[] subjectOf, int[] posit
     public static byte[] encode(
             long incarnation, long segment, int count, Subject[] subjects, int[] positions, int[] deltas) {
         IdentityHashMap<Subject, Integer> numbers = new IdentityHashMap<>();
-        Encoder names = new Encoder();
-        Encoder records = new Encoder();
+        ByteWriter names = new ByteWriter(1024);
+        ByteWriter records = new ByteWriter(1024);
         for (int i = 0; i < count; i++) {
             Subject subject = subjects[i];
             int number = 0;
@@ -39,51 +40,51 @@ public record BlockIndex(int count, String[] names, int[] subjectOf, int[] posit
                 if (known == null) {
                     known = numbers.size() + 1;
                     numbers.put(subject, known);
-                    names.putString(subject.name);
+                    names.block32(subject.name.getBytes(StandardCharsets.ISO_8859_1));
                 }
                 number = known;
             }
-            records.putInt(positions[i]).putInt(number);
+            records.int32(positions[i]).int32(number);
         }
-        Encoder all = new Encoder();
-        all.putInt(MAGIC).putInt(VERSION).putLong(incarnation).putLong(segment);
-        all.putInt(count).putInt(numbers.size());
-        all.append(names).append(records);
-        all.putInt(deltas == null ? 0 : 1);
+        ByteWriter all = new ByteWriter(1024);
+        all.int32(MAGIC).int32(VERSION).int64(incarnation).int64(segment);
+        all.int32(count).int32(numbers.size());
+        all.raw(names).raw(records);
+        all.int32(deltas == null ? 0 : 1);
         for (int i = 0; deltas != null && i < count; i++) {
-            all.putInt(deltas[i]);
+            all.int32(deltas[i]);
         }
-        return all.sealed();
+        return all.toBytesWithChecksum();
     }
 
     /** Decodes; null when it is damaged or of another block. */
     public static BlockIndex decode(byte[] bytes, long incarnation, long segment, int count) {
-        if (bytes.length < 36 || !Decoder.sound(bytes)) {
+        if (bytes.length < 36 || !ByteReader.checksumMatches(bytes)) {
             return null;
         }
-        Decoder in = new Decoder(bytes);
-        if (in.getInt() != MAGIC
-                || in.getInt() != VERSION
-                || in.getLong() != incarnation
-                || in.getLong() != segment
-                || in.getInt() != count) {
+        ByteReader in = new ByteReader(bytes);
+        if (in.int32() != MAGIC
+                || in.int32() != VERSION
+                || in.int64() != incarnation
+                || in.int64() != segment
+                || in.int32() != count) {
             return null;
         }
-        String[] names = new String[in.getInt()];
+        String[] names = new String[in.int32()];
         for (int i = 0; i < names.length; i++) {
-            names[i] = in.getString();
+            names[i] = new String(in.block32(), StandardCharsets.ISO_8859_1);
         }
         int[] positions = new int[count];
         int[] subjectOf = new int[count];
         for (int i = 0; i < count; i++) {
-            positions[i] = in.getInt();
-            subjectOf[i] = in.getInt() - 1;
+            positions[i] = in.int32();
+            subjectOf[i] = in.int32() - 1;
         }
         int[] deltas = null;
-        if (in.getInt() == 1) {
+        if (in.int32() == 1) {
             deltas = new int[count];
             for (int i = 0; i < count; i++) {
-                deltas[i] = in.getInt();
+                deltas[i] = in.int32();
             }
         }
         return new BlockIndex(count, names, subjectOf, positions, deltas);

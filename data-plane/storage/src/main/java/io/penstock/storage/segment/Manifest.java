@@ -1,7 +1,7 @@
 package io.penstock.storage.segment;
 
-import io.penstock.storage.codec.Decoder;
-import io.penstock.storage.codec.Encoder;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -130,55 +130,55 @@ public record Manifest(
 
     public byte[] encode() {
         boolean packed = blocks.stream().anyMatch(BlockEntry::isPacked);
-        Encoder out = new Encoder();
-        out.putInt(MAGIC)
-                .putInt(packed ? VERSION_PACKED : VERSION)
-                .putLong(generation)
-                .putLong(incarnation);
-        out.putText(account).putText(stream).putLong(appliedIndex).putBytes(attachment);
-        out.putLong(lastSequence).putLong(lastTimestamp).putLong(nextBlock).putInt(blocks.size());
+        ByteWriter out = new ByteWriter(1024);
+        out.int32(MAGIC)
+                .int32(packed ? VERSION_PACKED : VERSION)
+                .int64(generation)
+                .int64(incarnation);
+        out.text32(account).text32(stream).int64(appliedIndex).block32(attachment);
+        out.int64(lastSequence).int64(lastTimestamp).int64(nextBlock).int32(blocks.size());
         for (BlockEntry block : blocks) {
-            out.putLong(block.id).putLong(block.base).putLong(block.last);
-            out.putInt(block.count).putInt(block.length).putInt(block.live).putLong(block.liveBytes);
-            out.putLong(block.firstTimestamp).putLong(block.lastTimestamp);
-            out.putInt((block.sealed ? SEALED : 0) | (block.erasing ? ERASING : 0));
+            out.int64(block.id).int64(block.base).int64(block.last);
+            out.int32(block.count).int32(block.length).int32(block.live).int64(block.liveBytes);
+            out.int64(block.firstTimestamp).int64(block.lastTimestamp);
+            out.int32((block.sealed ? SEALED : 0) | (block.erasing ? ERASING : 0));
             if (packed) {
-                out.putInt(block.packed);
+                out.int32(block.packed);
             }
             // The bitmap may be longer than the records known when it was frozen.
             int words = block.deleted == null ? 0 : Math.min(block.deleted.length, (block.count + 63) >>> 6);
-            out.putInt(words);
+            out.int32(words);
             for (int i = 0; i < words; i++) {
-                out.putLong(block.deleted[i]);
+                out.int64(block.deleted[i]);
             }
-            out.putBytes(block.index);
+            out.block32(block.index);
         }
-        return out.sealed();
+        return out.toBytesWithChecksum();
     }
 
     /** Decodes; null when it is damaged. */
     public static Manifest decode(byte[] bytes) {
-        if (bytes.length < 8 || !Decoder.sound(bytes)) {
+        if (bytes.length < 8 || !ByteReader.checksumMatches(bytes)) {
             return null;
         }
-        Decoder in = new Decoder(bytes);
-        if (in.getInt() != MAGIC) {
+        ByteReader in = new ByteReader(bytes);
+        if (in.int32() != MAGIC) {
             return null;
         }
-        int version = in.getInt();
+        int version = in.int32();
         if (version != VERSION && version != VERSION_PACKED) {
             return null;
         }
-        long generation = in.getLong();
-        long incarnation = in.getLong();
-        String account = in.getText();
-        String stream = in.getText();
-        long appliedIndex = in.getLong();
-        byte[] attachment = in.getBytes();
-        long lastSequence = in.getLong();
-        long lastTimestamp = in.getLong();
-        long nextBlock = in.getLong();
-        int count = in.getInt();
+        long generation = in.int64();
+        long incarnation = in.int64();
+        String account = in.text32();
+        String stream = in.text32();
+        long appliedIndex = in.int64();
+        byte[] attachment = in.block32();
+        long lastSequence = in.int64();
+        long lastTimestamp = in.int64();
+        long nextBlock = in.int64();
+        int count = in.int32();
         List<BlockEntry> blocks = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             blocks.add(decodeBlock(in, version));
@@ -196,22 +196,22 @@ public record Manifest(
                 blocks);
     }
 
-    private static BlockEntry decodeBlock(Decoder in, int version) {
-        long id = in.getLong();
-        long base = in.getLong();
-        long last = in.getLong();
-        int count = in.getInt();
-        int length = in.getInt();
-        int live = in.getInt();
-        long liveBytes = in.getLong();
-        long firstTimestamp = in.getLong();
-        long lastTimestamp = in.getLong();
-        int flags = in.getInt();
-        int packed = version == VERSION_PACKED ? in.getInt() : 0;
-        int words = in.getInt();
+    private static BlockEntry decodeBlock(ByteReader in, int version) {
+        long id = in.int64();
+        long base = in.int64();
+        long last = in.int64();
+        int count = in.int32();
+        int length = in.int32();
+        int live = in.int32();
+        long liveBytes = in.int64();
+        long firstTimestamp = in.int64();
+        long lastTimestamp = in.int64();
+        int flags = in.int32();
+        int packed = version == VERSION_PACKED ? in.int32() : 0;
+        int words = in.int32();
         long[] deleted = words == 0 ? null : new long[(count + 63) >>> 6];
         for (int i = 0; i < words; i++) {
-            deleted[i] = in.getLong();
+            deleted[i] = in.int64();
         }
         return new BlockEntry(
                 id,
@@ -227,6 +227,6 @@ public record Manifest(
                 packed,
                 (flags & ERASING) != 0,
                 deleted,
-                in.getBytes());
+                in.block32());
     }
 }

@@ -1,7 +1,7 @@
 package io.penstock.storage.store;
 
-import io.penstock.storage.codec.Decoder;
-import io.penstock.storage.codec.Encoder;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.storage.disk.DiskFile;
 import io.penstock.storage.file.StoreContext;
 import io.penstock.storage.segment.Manifest;
@@ -43,17 +43,17 @@ final class Roster {
         if (bytes == null) {
             return;
         }
-        if (!Decoder.sound(bytes)) {
+        if (!ByteReader.checksumMatches(bytes)) {
             context.events.damaged(file.toString(), 0, "the list of streams is written anew");
             return;
         }
-        Decoder in = new Decoder(bytes);
-        if (in.getInt() != VERSION) {
+        ByteReader in = new ByteReader(bytes);
+        if (in.int32() != VERSION) {
             context.events.unknown(file.toString(), "a list of streams of another version, written anew");
             return;
         }
-        for (int left = in.getInt(); left > 0; left--) {
-            names.add(in.getText());
+        for (int left = in.int32(); left > 0; left--) {
+            names.add(in.text32());
         }
         changed = false;
     }
@@ -84,20 +84,20 @@ final class Roster {
 
     /** Makes the file say what is so now; durable when it returns. */
     void write() throws IOException {
-        Encoder out = new Encoder().putInt(VERSION);
+        ByteWriter out = new ByteWriter(1024).int32(VERSION);
         synchronized (this) {
             if (!changed) {
                 return;
             }
-            out.putInt(names.size());
-            names.forEach(out::putText);
+            out.int32(names.size());
+            names.forEach(out::text32);
             changed = false;
         }
         try {
             Path temporary = root.resolve(NAME + Manifest.TEMPORARY);
             try (DiskFile target = context.disk.open(temporary)) {
                 target.truncate(0);
-                target.writeFully(ByteBuffer.wrap(out.sealed()), 0);
+                target.writeFully(ByteBuffer.wrap(out.toBytesWithChecksum()), 0);
                 target.force();
             }
             context.disk.rename(temporary, file);

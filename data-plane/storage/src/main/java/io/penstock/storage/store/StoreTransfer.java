@@ -1,11 +1,11 @@
 package io.penstock.storage.store;
 
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.storage.CorruptRecordException;
 import io.penstock.storage.DamagedCopyException;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.codec.Bytes;
-import io.penstock.storage.codec.Decoder;
-import io.penstock.storage.codec.Encoder;
 import io.penstock.storage.disk.DiskStreams;
 import io.penstock.storage.file.StoreContext;
 import io.penstock.storage.segment.Manifest;
@@ -91,16 +91,16 @@ public final class StoreTransfer {
 
     /** Describes the last checkpoints of all streams. Any thread. */
     public byte[] manifest() throws IOException {
-        Encoder streams = new Encoder();
+        ByteWriter streams = new ByteWriter(1024);
         int count = 0;
         for (Path path : directory.streamDirectories()) {
             byte[] bytes = soundManifest(path);
             if (bytes != null) {
-                streams.putText(nameOf(path)).putBytes(bytes);
+                streams.text32(nameOf(path)).block32(bytes);
                 count++;
             }
         }
-        return new Encoder().putInt(VERSION).putInt(count).append(streams).sealed();
+        return new ByteWriter(1024).int32(VERSION).int32(count).raw(streams).toBytesWithChecksum();
     }
 
     private byte[] soundManifest(Path path) throws IOException {
@@ -193,17 +193,17 @@ public final class StoreTransfer {
     }
 
     private static Map<String, byte[]> decode(byte[] bytes) throws IOException {
-        if (!Decoder.sound(bytes)) {
+        if (!ByteReader.checksumMatches(bytes)) {
             throw new IOException("the manifest of the copy is damaged");
         }
-        Decoder in = new Decoder(bytes);
-        int version = in.getInt();
+        ByteReader in = new ByteReader(bytes);
+        int version = in.int32();
         if (version != VERSION) {
             throw new IOException("the manifest of the copy has version " + version + ", this server reads " + VERSION);
         }
         Map<String, byte[]> streams = new TreeMap<>();
-        for (int left = in.getInt(); left > 0; left--) {
-            streams.put(in.getText(), in.getBytes());
+        for (int left = in.int32(); left > 0; left--) {
+            streams.put(in.text32(), in.block32());
         }
         return streams;
     }
@@ -255,9 +255,9 @@ public final class StoreTransfer {
         }
         context.disk.forceDirectory(incoming);
         context.disk.forceDirectory(root);
-        Encoder names = new Encoder().putInt(streams.size());
-        streams.keySet().forEach(names::putText);
-        StoreFiles.write(context, incoming.resolve(READY + Manifest.TEMPORARY), names.sealed());
+        ByteWriter names = new ByteWriter(1024).int32(streams.size());
+        streams.keySet().forEach(names::text32);
+        StoreFiles.write(context, incoming.resolve(READY + Manifest.TEMPORARY), names.toBytesWithChecksum());
         context.disk.rename(incoming.resolve(READY + Manifest.TEMPORARY), incoming.resolve(READY));
     }
 
@@ -265,23 +265,23 @@ public final class StoreTransfer {
 
     /** Whether a manifest names no stream. */
     public static boolean isEmpty(byte[] manifest) {
-        Decoder in = new Decoder(manifest);
-        in.getInt();
-        return in.getInt() == 0;
+        ByteReader in = new ByteReader(manifest);
+        in.int32();
+        return in.int32() == 0;
     }
 
     /** Describes the last checkpoint of one stream, as {@link #manifest} does all; any thread. */
     public byte[] manifest(long incarnation) throws IOException {
-        Encoder streams = new Encoder();
+        ByteWriter streams = new ByteWriter(1024);
         int count = 0;
         for (Path path : directory.streamDirectories()) {
             byte[] bytes = StoreNames.incarnation(path) == incarnation ? soundManifest(path) : null;
             if (bytes != null) {
-                streams.putText(nameOf(path)).putBytes(bytes);
+                streams.text32(nameOf(path)).block32(bytes);
                 count++;
             }
         }
-        return new Encoder().putInt(VERSION).putInt(count).append(streams).sealed();
+        return new ByteWriter(1024).int32(VERSION).int32(count).raw(streams).toBytesWithChecksum();
     }
 
     /**
@@ -393,13 +393,13 @@ public final class StoreTransfer {
 
     private List<String> readyNames(Path incoming) throws IOException {
         byte[] bytes = context.readFile(incoming.resolve(READY));
-        if (bytes == null || !Decoder.sound(bytes)) {
+        if (bytes == null || !ByteReader.checksumMatches(bytes)) {
             return null;
         }
-        Decoder in = new Decoder(bytes);
+        ByteReader in = new ByteReader(bytes);
         List<String> names = new ArrayList<>();
-        for (int left = in.getInt(); left > 0; left--) {
-            names.add(in.getText());
+        for (int left = in.int32(); left > 0; left--) {
+            names.add(in.text32());
         }
         return names;
     }
