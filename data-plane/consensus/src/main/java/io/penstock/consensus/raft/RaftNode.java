@@ -9,6 +9,17 @@ import io.penstock.consensus.RaftEngine;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.Snapshots;
 import io.penstock.consensus.link.PeerLinks;
+import io.penstock.consensus.raft.group.EngineSetup;
+import io.penstock.consensus.raft.group.LostTail;
+import io.penstock.consensus.raft.group.RaftLog;
+import io.penstock.consensus.raft.group.RequestDispatcher;
+import io.penstock.consensus.raft.log.DiskEvents;
+import io.penstock.consensus.raft.log.GroupTable;
+import io.penstock.consensus.raft.log.SmallFile;
+import io.penstock.consensus.raft.log.VoteReserve;
+import io.penstock.consensus.raft.membership.PeerNames;
+import io.penstock.consensus.raft.rpc.GroupOptions;
+import io.penstock.consensus.raft.rpc.Rpc;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.journal.Journal;
 import io.penstock.storage.journal.JournalGroup;
@@ -39,7 +50,7 @@ import org.slf4j.LoggerFactory;
  * <p>The engine is SOFAJRaft with our log, our links and marks in the place of its snapshots; nothing outside of this
  * package knows.
  */
-public final class RaftNode implements RaftEngine, RaftEvents {
+public final class RaftNode implements RaftEngine, DiskEvents {
     private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
     private static final long WATCH_MILLIS = 50;
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,128}");
@@ -67,7 +78,7 @@ public final class RaftNode implements RaftEngine, RaftEvents {
                 2, Thread.ofPlatform().name("raft-votes-", 0).daemon().factory());
         this.appends = DefaultFixedThreadsExecutorGroupFactory.INSTANCE.newExecutorGroup(1, "raft-append", 8192, true);
         NodeManager.getInstance().addAddress(endpoint());
-        options.links().serve(Rpc.CHANNEL, new Requests(this::byEngineName, votes));
+        options.links().serve(Rpc.CHANNEL, new RequestDispatcher(this::byEngineName, votes));
         options.links().serve(LostTail.CHANNEL, request -> votes.execute(() -> tellEnd(request)));
         options.links().serveFiles(Rpc.FILES, this::openFile);
         options.links().addListener(new Links());
@@ -101,7 +112,7 @@ public final class RaftNode implements RaftEngine, RaftEvents {
     }
 
     /** The engine's name of a group: it must begin with a letter. */
-    static String engineName(String group) {
+    public static String engineName(String group) {
         return "g" + group;
     }
 
@@ -218,28 +229,28 @@ public final class RaftNode implements RaftEngine, RaftEvents {
 
     // --- for the groups -------------------------------------------------------------------------------------------
 
-    GroupTable table() {
+    public GroupTable table() {
         return table;
     }
 
-    Journal journal() {
+    public Journal journal() {
         return options.journal();
     }
 
-    PeerLinks links() {
+    public PeerLinks links() {
         return options.links();
     }
 
-    ScheduledExecutorService control() {
+    public ScheduledExecutorService control() {
         return control;
     }
 
     /** Whether this process is younger than an election time-out. */
-    boolean justBegun(long now) {
+    public boolean justBegun(long now) {
         return now - options.begunNanos() < electionNanos();
     }
 
-    long electionNanos() {
+    public long electionNanos() {
         return options.electionMillis() * 1_000_000L;
     }
 
@@ -254,11 +265,11 @@ public final class RaftNode implements RaftEngine, RaftEvents {
         }
     }
 
-    SmallFile markFile(GroupTable.Row row) {
+    public SmallFile markFile(GroupTable.Row row) {
         return new SmallFile(options.disk(), options.directory().resolve(row.number() + ".mark"));
     }
 
-    VoteReserve voteReserve(GroupTable.Row row) {
+    public VoteReserve voteReserve(GroupTable.Row row) {
         return new VoteReserve(options.disk(), votePath(row));
     }
 
@@ -266,20 +277,20 @@ public final class RaftNode implements RaftEngine, RaftEvents {
         return options.directory().resolve(row.number() + ".vote");
     }
 
-    void configure(GroupOptions target) {
+    public void configure(GroupOptions target) {
         EngineSetup.configure(target, options);
         target.setAppendEntriesExecutors(appends);
     }
 
-    void closed(RaftLog log) {
+    public void closed(RaftLog log) {
         open.remove(log.name(), log);
     }
 
-    void earlyElection() {
+    public void earlyElection() {
         earlyElections.increment();
     }
 
-    void watchdogFired() {
+    public void watchdogFired() {
         watchdog.increment();
     }
 
@@ -306,7 +317,7 @@ public final class RaftNode implements RaftEngine, RaftEvents {
 
     // --- copies of state ------------------------------------------------------------------------------------------
 
-    Snapshots.Fetcher fetcher(String source, String group) {
+    public Snapshots.Fetcher fetcher(String source, String group) {
         return new Snapshots.Fetcher() {
             @Override
             public byte[] manifest() throws IOException {

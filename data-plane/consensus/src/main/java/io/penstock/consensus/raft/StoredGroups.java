@@ -2,6 +2,11 @@ package io.penstock.consensus.raft;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import io.penstock.consensus.Snapshots;
+import io.penstock.consensus.raft.log.GroupTable;
+import io.penstock.consensus.raft.log.MarkStorage;
+import io.penstock.consensus.raft.log.SmallFile;
+import io.penstock.consensus.raft.log.VoteReserve;
+import io.penstock.consensus.raft.membership.Members;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.disk.Disk;
 import io.penstock.storage.journal.Journal;

@@ -3,6 +3,10 @@ package io.penstock.consensus.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import io.penstock.consensus.raft.log.GroupTable;
+import io.penstock.consensus.raft.log.SmallFile;
+import io.penstock.consensus.raft.log.VoteReserve;
+import io.penstock.consensus.raft.membership.PeerNames;
 import io.penstock.storage.StorageMetrics;
 import io.penstock.storage.disk.TestingDisk;
 import io.penstock.storage.journal.Journal;
