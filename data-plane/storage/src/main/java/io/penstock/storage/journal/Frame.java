@@ -101,10 +101,17 @@ final class Frame {
 
     /** Whether the checksum of the whole frame at {@code at}, which lies in the buffer, is right. */
     static boolean verify(ByteBuffer buffer, int at, CRC32C crc) {
+        int checksum = beginChecksum(buffer, at, crc);
+        update(crc, buffer, at + HEADER, length(buffer, at));
+        return (int) crc.getValue() == checksum;
+    }
+
+    /** Resets {@code crc} to the header at {@code at}; returns the value that it must have after the payload. */
+    static int beginChecksum(ByteBuffer buffer, int at, CRC32C crc) {
         crc.reset();
         update(crc, buffer, at, 4);
-        update(crc, buffer, at + 8, HEADER - 8 + length(buffer, at));
-        return (int) crc.getValue() == buffer.getInt(at + 4);
+        update(crc, buffer, at + 8, HEADER - 8);
+        return buffer.getInt(at + 4);
     }
 
     static int length(ByteBuffer buffer, int at) {

@@ -8,12 +8,12 @@ import java.util.zip.CRC32C;
 
 /** Reads a group's entries one after the other through a window of the segment. For one thread. */
 public final class JournalReader {
-    static final int WINDOW_BYTES = 1 << 20;
+    static final int WINDOW_BYTES = 256 << 10;
 
     private final Journal journal;
     private final GroupState state;
     private final CRC32C crc = new CRC32C();
-    private ByteBuffer window;
+    private final ByteBuffer window;
     private Segment windowSegment;
     private long windowStart;
     private int windowLength;
@@ -62,31 +62,48 @@ public final class JournalReader {
         if (!Frame.plausible(window, at, segment.number)) {
             throw new CorruptRecordException(segment.path.toString(), offset, "no frame of entry " + index);
         }
-        at = fill(segment, offset, Frame.HEADER + Frame.length(window, at));
-        if (!Frame.verify(window, at, crc)) {
-            throw new CorruptRecordException(
-                    segment.path.toString(), offset, "checksum does not match, entry " + index);
+        int length = Frame.length(window, at);
+        if (Frame.HEADER + length <= window.capacity()) {
+            at = fill(segment, offset, Frame.HEADER + length);
+        } else if ((long) offset + Frame.HEADER + length > segment.file.size()) {
+            throw new CorruptRecordException(segment.path.toString(), offset, "the file ends within the frame");
         }
-        if (Frame.index(window, at) != index || Frame.group(window, at) != state.group()) {
-            throw new CorruptRecordException(segment.path.toString(), offset, "another entry than " + index);
-        }
-        byte[] payload = Frame.payload(window, at);
-        return new JournalEntry(
+        boolean expected = Frame.index(window, at) == index && Frame.group(window, at) == state.group();
+        int checksum = Frame.beginChecksum(window, at, crc);
+        JournalEntry entry = new JournalEntry(
                 index,
                 Frame.term(window, at),
                 Frame.type(window, at),
                 Frame.timestamp(window, at),
-                payload,
-                payload.length);
+                new byte[length],
+                length);
+        readPayload(segment, (long) offset + Frame.HEADER, entry.payload());
+        crc.update(entry.payload());
+        if ((int) crc.getValue() != checksum) {
+            throw new CorruptRecordException(
+                    segment.path.toString(), offset, "checksum does not match, entry " + index);
+        }
+        if (!expected) {
+            throw new CorruptRecordException(segment.path.toString(), offset, "another entry than " + index);
+        }
+        return entry;
+    }
+
+    /** A payload that is larger than the window passes through it in pieces, so the window never grows. */
+    private void readPayload(Segment segment, long offset, byte[] payload) throws IOException {
+        for (int done = 0; done < payload.length; ) {
+            long next = offset + done;
+            long inWindow = windowStart + windowLength - next;
+            int piece = (int) Math.min(payload.length - done, inWindow > 0 ? inWindow : window.capacity());
+            window.get(fill(segment, next, piece), payload, done, piece);
+            done += piece;
+        }
     }
 
     /** Makes the window hold the bytes from {@code offset} on; answers where they start in it. */
     private int fill(Segment segment, long offset, int length) throws IOException {
         if (segment == windowSegment && offset >= windowStart && offset + length <= windowStart + windowLength) {
             return (int) (offset - windowStart);
-        }
-        if (length > window.capacity()) {
-            window = Frame.buffer(Integer.highestOneBit(length) * 2);
         }
         windowSegment = null;
         window.clear();

@@ -163,6 +163,7 @@ final class JournalThread implements Runnable {
         reportDone();
         retireSegments();
         writer.prepare();
+        writer.writeBackIfDue();
     }
 
     private void whenIdle() throws IOException {
@@ -176,7 +177,7 @@ final class JournalThread implements Runnable {
 
     /** Under ALWAYS a batch with one durable frame is forced; a batch of async frames only when the interval is over. */
     private void forceIfDue() throws IOException {
-        boolean due = System.nanoTime() - lastForce >= options.syncIntervalNanos();
+        boolean due = System.nanoTime() - lastForce >= options.syncIntervalNanos() || writer.writeBackFailed();
         if (!due && options.sync() == SyncPolicy.ALWAYS) {
             for (int i = 0; i < unreported.size() && !due; i++) {
                 due = unreported.get(i).durable;

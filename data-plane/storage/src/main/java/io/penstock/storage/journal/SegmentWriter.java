@@ -29,6 +29,14 @@ final class SegmentWriter {
     /** The next segment is prepared once this part of the present one is full. */
     private static final int PREPARE_PART = 4;
 
+    /** Unforced bytes are written back in steps of this part of a segment, if such a step is at least a buffer. */
+    private static final int WRITE_BACK_PART = 8;
+
+    private final WriteBack writeBack = new WriteBack();
+
+    /** Up to where the current segment was handed to {@link #writeBack}. */
+    private long writtenBack;
+
     private final Disk disk;
     private final Path directory;
     private final JournalOptions options;
@@ -134,7 +142,23 @@ final class SegmentWriter {
         }
     }
 
+    /** Starts to write back when many bytes are unforced. An encrypted file cannot be forced while it is written. */
+    void writeBackIfDue() {
+        int step = options.segmentBytes() / WRITE_BACK_PART;
+        boolean due = step >= BUFFER_BYTES && written - Math.max(synced, writtenBack) >= step;
+        if (due && disk.reusesSpace() && writeBack.start(current.file)) {
+            writtenBack = written;
+        }
+    }
+
+    /** Whether the next {@link #force} will fail because a force in the background did. */
+    boolean writeBackFailed() {
+        return writeBack.failed();
+    }
+
     void force() throws IOException {
+        writeBack.await();
+        writtenBack = 0;
         current.file.force();
         synced = written;
     }
@@ -149,8 +173,7 @@ final class SegmentWriter {
         }
         current.end = written;
         current.file.truncate(written);
-        current.file.force();
-        synced = written;
+        force();
     }
 
     /** Starts the next segment; the present one must be flushed and forced. Nothing has changed when this fails. */

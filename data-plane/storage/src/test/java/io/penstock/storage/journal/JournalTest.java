@@ -411,4 +411,16 @@ class JournalTest {
         firstAndLast.add(last);
         return crashed;
     }
+
+    @Test
+    void readsEntriesThatAreLargerThanTheReadersWindow() {
+        int length = 2 * JournalReader.WINDOW_BYTES + 17;
+        try (Journal journal =
+                Journal.open(kind.over(new TestingDisk(), STORE), DIRECTORY, JournalOptions.DEFAULT, metrics)) {
+            append(journal.group(0), 3, length);
+            assertHolds(journal.group(0), 1, 3, length);
+            assertThat(journal.group(0).read(2).payload())
+                    .isEqualTo(entry(2, length).payload());
+        }
+    }
 }
