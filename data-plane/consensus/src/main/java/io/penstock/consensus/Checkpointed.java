@@ -18,6 +18,16 @@ public interface Checkpointed {
     boolean dirty();
 
     /**
+     * Does one short slice of the work that {@link #begin} would otherwise do at once. Called once a turn while the part is
+     * dirty; {@code begin} follows in the turn in which it returns false.
+     *
+     * @return whether more is left
+     */
+    default boolean prepare() {
+        return false;
+    }
+
+    /**
      * Freezes the present state; the answer is written by another thread.
      *
      * @param appliedIndex the last log entry the state contains

@@ -187,6 +187,10 @@ public final class Checkpointer implements AutoCloseable {
                 continue;
             }
             try {
+                if (part.prepare()) {
+                    toVisit.addFirst(part);
+                    break;
+                }
                 frozen.add(new Frozen(part, part.begin(log.appliedIndex())));
             } catch (StorageException e) {
                 noteFailure(part, e);
@@ -194,6 +198,8 @@ public final class Checkpointer implements AutoCloseable {
         }
         if (closed) {
             complete(servedByRound, false);
+        } else if (frozen.isEmpty() && !toVisit.isEmpty()) {
+            loop.execute(this::visit);
         } else if (frozen.isEmpty()) {
             writer.execute(this::syncDirectories);
         } else {

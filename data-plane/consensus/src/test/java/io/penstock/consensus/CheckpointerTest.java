@@ -268,4 +268,47 @@ class CheckpointerTest {
             node.await(() -> node.parts.values().stream().anyMatch(part -> part.checkpointIndex() > 0));
         }
     }
+
+    @Test
+    void preparesAPartOnceATurnAndFreezesItInTheLastOfThem() {
+        List<String> calls = new ArrayList<>();
+        try (Node node = new Node(new TestingDisk())) {
+            Checkpointed slow = new Checkpointed() {
+                private int slices;
+
+                @Override
+                public String name() {
+                    return "slow";
+                }
+
+                @Override
+                public boolean dirty() {
+                    return slices < 2;
+                }
+
+                @Override
+                public boolean prepare() {
+                    calls.add("prepare");
+                    node.loop.execute(() -> calls.add("other work"));
+                    return ++slices < 2;
+                }
+
+                @Override
+                public StreamStore.Checkpoint begin(long appliedIndex) {
+                    calls.add("begin");
+                    return node.directory.create("acc", "9", 0).beginCheckpoint(appliedIndex, new byte[0]);
+                }
+
+                @Override
+                public long checkpointIndex() {
+                    return 0;
+                }
+            };
+            node.loop.execute(() -> node.checkpointer.add(slow));
+
+            assertThat(node.checkpointer.round().orTimeout(60, TimeUnit.SECONDS).join())
+                    .isTrue();
+        }
+        assertThat(calls).containsExactly("prepare", "other work", "prepare", "begin", "other work");
+    }
 }
