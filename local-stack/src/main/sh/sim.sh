@@ -1,5 +1,5 @@
-# Sourced by ./penstock: simulations of streams, consumers and metadata by seeds.
-SIMULATIONS="stream replicated cluster metadata"
+# Sourced by ./penstock: simulations of streams, consumers, metadata and elections by seeds.
+SIMULATIONS="stream replicated cluster metadata elections"
 
 sim_help() {
   cat <<'EOF'
@@ -12,6 +12,7 @@ Tells how far it is, each seed that fails at once, and all of them in the end; p
   replicated  three nodes: crashes at any write, cuts, leader changes, moves between groups
   cluster     four nodes with metadata: lost disks, members that come and go
   metadata    the metadata's log and snapshots on three nodes
+  elections   three or five voters: kills, pauses and cut links; no two leases at once, a leader soon after
 EOF
 }
 
@@ -21,6 +22,7 @@ sim_test() {
     replicated) echo ReplicatedSimulationTest ;;
     cluster) echo ClusterSimulationTest ;;
     metadata) echo MetaSimulationTest ;;
+    elections) echo ElectionSimulationTest ;;
     *) die "no simulation is called '$1': there are $SIMULATIONS." ;;
   esac
 }
@@ -42,8 +44,11 @@ run_sim() {
   for name in ${names:-$SIMULATIONS}; do
     tests=$tests,$(sim_test "$name") || exit 1
   done
+  local modules=
+  case $tests in *,ElectionSimulationTest*) modules=data-plane/consensus ;; esac
+  [ -z "${tests//,ElectionSimulationTest/}" ] || modules=${modules:+$modules,}data-plane/jetstream
   build_server
   # Seeds make much garbage and keep none: the simplest collector is the cheapest.
-  JDK_JAVA_OPTIONS="-XX:+UseSerialGC ${JDK_JAVA_OPTIONS:-}" mvn_run -q -Dquick -pl data-plane/jetstream test -Dtest="${tests#,}" -Dpenstock.seeds="$seeds" \
+  JDK_JAVA_OPTIONS="-XX:+UseSerialGC ${JDK_JAVA_OPTIONS:-}" mvn_run -q -Dquick -pl "$modules" test -Dtest="${tests#,}" -Dpenstock.seeds="$seeds" \
     -Dpenstock.seeds.from="$from" -Dpenstock.seeds.threads="$threads" -Dmaven.test.redirectTestOutputToFile=false
 }

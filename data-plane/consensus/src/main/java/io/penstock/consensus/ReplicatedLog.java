@@ -31,7 +31,9 @@ public interface ReplicatedLog extends AutoCloseable {
     void start(StateMachine machine, long appliedIndex);
 
     /**
-     * Proposes one entry, a batch of records of the caller's own format. Bytes are not copied and must not change.
+     * Proposes one entry, a batch of records of the caller's own format. The array now belongs to the log: the caller
+     * may read its first {@code length} bytes and must neither change nor propose it again. {@value #SPARE_BYTES} free bytes
+     * behind {@code length} save a copy.
      *
      * <p>Outcome: {@link StateMachine#apply} with this attachment once committed, or {@link StateMachine#failed}.
      *
@@ -51,6 +53,9 @@ public interface ReplicatedLog extends AutoCloseable {
     default void propose(long timestampNanos, byte[] entry, int length, Object attachment, boolean async) {
         propose(timestampNanos, entry, length, attachment);
     }
+
+    /** What a log may write behind an entry. */
+    int SPARE_BYTES = 9;
 
     /** Largest entry, in bytes. A batch is cut near 256 KiB; a single record may be as large as max_payload allows. */
     int MAX_ENTRY_BYTES = 96 << 20;

@@ -10,36 +10,29 @@ import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.Snapshots;
 import io.penstock.consensus.link.PeerLinks;
 import io.penstock.consensus.raft.group.EngineSetup;
+import io.penstock.consensus.raft.group.GroupEndpoint;
 import io.penstock.consensus.raft.group.LostTail;
+import io.penstock.consensus.raft.group.NodeContext;
 import io.penstock.consensus.raft.group.RaftLog;
+import io.penstock.consensus.raft.group.RaftMemory;
 import io.penstock.consensus.raft.group.RequestDispatcher;
-import io.penstock.consensus.raft.log.DiskEvents;
 import io.penstock.consensus.raft.log.GroupTable;
-import io.penstock.consensus.raft.log.SmallFile;
-import io.penstock.consensus.raft.log.VoteReserve;
 import io.penstock.consensus.raft.membership.PeerNames;
-import io.penstock.consensus.raft.rpc.GroupOptions;
 import io.penstock.consensus.raft.rpc.Rpc;
 import io.penstock.storage.StorageException;
-import io.penstock.storage.journal.Journal;
 import io.penstock.storage.journal.JournalGroup;
 import io.penstock.storage.journal.SyncPolicy;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,9 +41,9 @@ import org.slf4j.LoggerFactory;
  * The Raft engine of a node: its groups, over one journal and one set of links. One in a process, several in a test.
  *
  * <p>The engine is SOFAJRaft with our log, our links and marks in the place of its snapshots; nothing outside of this
- * package knows.
+ * package and its subpackages knows.
  */
-public final class RaftNode implements RaftEngine, DiskEvents {
+public final class RaftNode implements RaftEngine {
     private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
     private static final long WATCH_MILLIS = 50;
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]{1,128}");
@@ -61,9 +54,7 @@ public final class RaftNode implements RaftEngine, DiskEvents {
     private final ScheduledThreadPoolExecutor control;
     private final ExecutorService votes;
     private final FixedThreadsExecutorGroup appends;
-    private final LongAdder earlyElections = new LongAdder();
-    private final LongAdder failures = new LongAdder();
-    private final LongAdder watchdog = new LongAdder();
+    private final NodeContext context;
     private volatile boolean closed;
 
     private RaftNode(RaftOptions options) {
@@ -77,8 +68,21 @@ public final class RaftNode implements RaftEngine, DiskEvents {
         this.votes = Executors.newFixedThreadPool(
                 2, Thread.ofPlatform().name("raft-votes-", 0).daemon().factory());
         this.appends = DefaultFixedThreadsExecutorGroupFactory.INSTANCE.newExecutorGroup(1, "raft-append", 8192, true);
+        this.context = new NodeContext(
+                options.node(),
+                options.disk(),
+                options.directory(),
+                table,
+                options.journal(),
+                options.links(),
+                control,
+                appends,
+                new NodeContext.Timing(options.electionMillis(), options.spreadMillis(), options.begunNanos()),
+                new RaftMemory(Runtime.getRuntime().maxMemory()),
+                new NodeContext.Counters(),
+                options.halt());
         NodeManager.getInstance().addAddress(endpoint());
-        options.links().serve(Rpc.CHANNEL, new RequestDispatcher(this::byEngineName, votes));
+        options.links().serve(Rpc.CHANNEL, new RequestDispatcher(this::find, votes));
         options.links().serve(LostTail.CHANNEL, request -> votes.execute(() -> tellEnd(request)));
         options.links().serveFiles(Rpc.FILES, this::openFile);
         options.links().addListener(new Links());
@@ -103,7 +107,7 @@ public final class RaftNode implements RaftEngine, DiskEvents {
         if (log == null) {
             request.fail("the group is not open here");
         } else {
-            log.life().tail().answer(request);
+            log.endpoint().tellLogEnd(request);
         }
     }
 
@@ -111,13 +115,9 @@ public final class RaftNode implements RaftEngine, DiskEvents {
         return PeerNames.peer(node()).getEndpoint();
     }
 
-    /** The engine's name of a group: it must begin with a letter. */
-    public static String engineName(String group) {
-        return "g" + group;
-    }
-
-    private RaftLog byEngineName(String engineName) {
-        return engineName.isEmpty() ? null : open.get(engineName.substring(1));
+    private GroupEndpoint find(String group) {
+        RaftLog log = open.get(group);
+        return log == null ? null : log.endpoint();
     }
 
     @Override
@@ -139,7 +139,7 @@ public final class RaftNode implements RaftEngine, DiskEvents {
             if (table.find(group) == null) {
                 table.add(group, initialVoters);
             }
-            RaftLog log = new RaftLog(this, group, loop, snapshots);
+            RaftLog log = new RaftLog(context, group, loop, snapshots, stopped -> open.remove(group, stopped));
             open.put(group, log);
             return log;
         }
@@ -165,9 +165,9 @@ public final class RaftNode implements RaftEngine, DiskEvents {
         entries.reset(1);
         entries.saveVote(0, "");
         try {
-            markFile(row).delete();
-            if (options.disk().exists(votePath(row))) {
-                options.disk().delete(votePath(row));
+            context.markFile(row).delete();
+            if (options.disk().exists(context.votePath(row))) {
+                options.disk().delete(context.votePath(row));
             }
         } catch (IOException e) {
             LOG.warn("the mark of group {} is left behind: {}", group, e.getMessage());
@@ -176,17 +176,17 @@ public final class RaftNode implements RaftEngine, DiskEvents {
 
     /** Elections called at once because a leader's process was gone. */
     public long earlyElections() {
-        return earlyElections.sum();
+        return context.counters().earlyElections().sum();
     }
 
     /** Failures of groups that were begun anew. */
     public long failures() {
-        return failures.sum();
+        return context.counters().failures().sum();
     }
 
     /** Ways to followers made anew because appends went unanswered. */
     public long watchdogResets() {
-        return watchdog.sum();
+        return context.counters().watchdogResets().sum();
     }
 
     @Override
@@ -220,157 +220,51 @@ public final class RaftNode implements RaftEngine, DiskEvents {
     private void noteCleanEnd() {
         try {
             table.names()
-                    .forEach(name -> journal().group(table.find(name).number()).force());
+                    .forEach(name ->
+                            options.journal().group(table.find(name).number()).force());
             table.unforced(false);
         } catch (StorageException e) {
             LOG.warn("the logs could not be forced; the next start is as after a crash: {}", e.getMessage());
         }
     }
 
-    // --- for the groups -------------------------------------------------------------------------------------------
-
-    public GroupTable table() {
-        return table;
-    }
-
-    public Journal journal() {
-        return options.journal();
-    }
-
-    public PeerLinks links() {
-        return options.links();
-    }
-
-    public ScheduledExecutorService control() {
-        return control;
-    }
-
-    /** Whether this process is younger than an election time-out. */
-    public boolean justBegun(long now) {
-        return now - options.begunNanos() < electionNanos();
-    }
-
-    public long electionNanos() {
-        return options.electionMillis() * 1_000_000L;
-    }
-
-    /** Looks whether a group misses its leader. */
+    /** Checks whether a group misses its leader. */
     private void watch() {
         for (RaftLog group : open.values()) {
             try {
-                group.life().look(System.nanoTime());
+                group.endpoint().tick(System.nanoTime());
             } catch (RuntimeException e) {
                 LOG.error("group {}: its leader is not watched this time", group.name(), e);
             }
         }
     }
 
-    public SmallFile markFile(GroupTable.Row row) {
-        return new SmallFile(options.disk(), options.directory().resolve(row.number() + ".mark"));
-    }
-
-    public VoteReserve voteReserve(GroupTable.Row row) {
-        return new VoteReserve(options.disk(), votePath(row));
-    }
-
-    private Path votePath(GroupTable.Row row) {
-        return options.directory().resolve(row.number() + ".vote");
-    }
-
-    public void configure(GroupOptions target) {
-        EngineSetup.configure(target, options);
-        target.setAppendEntriesExecutors(appends);
-    }
-
-    public void closed(RaftLog log) {
-        open.remove(log.name(), log);
-    }
-
-    public void earlyElection() {
-        earlyElections.increment();
-    }
-
-    public void watchdogFired() {
-        watchdog.increment();
-    }
-
-    @Override
-    public void fatal(String reason) {
-        LOG.error("the node must stop: {}", reason);
-        options.halt().accept(reason);
-    }
-
-    /** If this node leads, another with room had better: what it has written elsewhere is committed without us. */
-    @Override
-    public void diskRefuses(String group) {
-        RaftLog log = open.get(group);
-        if (log != null) {
-            log.yieldLeadership();
-        }
-    }
-
-    @Override
-    public void groupFailed(String group, String error) {
-        failures.increment();
-        LOG.error("ALARM: group {} failed and begins anew: {}", group, error);
-    }
-
-    // --- copies of state ------------------------------------------------------------------------------------------
-
-    public Snapshots.Fetcher fetcher(String source, String group) {
-        return new Snapshots.Fetcher() {
-            @Override
-            public byte[] manifest() throws IOException {
-                try (InputStream in = links().fetch(source, Rpc.FILES, group + "/")) {
-                    return in.readAllBytes();
-                }
-            }
-
-            @Override
-            public InputStream open(String file) throws IOException {
-                return links().fetch(source, Rpc.FILES, group + "/" + file);
-            }
-        };
-    }
-
     private InputStream openFile(String peer, String path) throws IOException {
         int slash = path.indexOf('/');
-        RaftLog log = slash < 0 ? null : open.get(path.substring(0, slash));
-        if (log == null) {
+        GroupEndpoint group = slash < 0 ? null : find(path.substring(0, slash));
+        if (group == null) {
             throw new NoSuchFileException(path);
         }
-        String file = path.substring(slash + 1);
-        return file.isEmpty()
-                ? new ByteArrayInputStream(log.snapshots().manifest())
-                : log.snapshots().open(file);
+        return group.openFile(path.substring(slash + 1));
     }
 
     private final class Links implements PeerLinks.Listener {
         @Override
         public void up(String peer) {
-            each(group -> group.life().linkUp(peer));
+            open.values()
+                    .forEach(group -> context.later(0, () -> group.endpoint().linkUp(peer)));
         }
 
         @Override
         public void down(String peer) {
             LOG.debug("no link to {}", peer);
-            // Its process may begin anew, and does not remember then whom it acknowledged.
-            open.values().forEach(group -> group.life().lease().lost(peer, System.nanoTime()));
+            open.values().forEach(group -> group.endpoint().linkDown(peer));
         }
 
         @Override
         public void refused(String peer) {
-            each(group -> group.life().candidacy().processGone(peer));
-        }
-
-        private void each(java.util.function.Consumer<RaftLog> action) {
-            for (RaftLog group : open.values()) {
-                try {
-                    control.execute(() -> action.accept(group));
-                } catch (RejectedExecutionException e) {
-                    LOG.debug("the engine is closed");
-                }
-            }
+            open.values()
+                    .forEach(group -> context.later(0, () -> group.endpoint().processGone(peer)));
         }
     }
 }

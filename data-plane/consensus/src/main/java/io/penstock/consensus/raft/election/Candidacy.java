@@ -1,323 +1,209 @@
 package io.penstock.consensus.raft.election;
 
-import com.alipay.sofa.jraft.core.NodeImpl;
-import com.alipay.sofa.jraft.entity.LogId;
-import com.alipay.sofa.jraft.entity.PeerId;
-import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
-import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
-import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
-import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.Message;
-import io.penstock.consensus.raft.RaftNode;
-import io.penstock.consensus.raft.group.GroupEngine;
-import io.penstock.consensus.raft.group.RaftLog;
-import io.penstock.consensus.raft.membership.PeerNames;
-import io.penstock.consensus.raft.rpc.Replies;
-import io.penstock.consensus.raft.rpc.Rpc;
-import java.time.Duration;
+import io.penstock.consensus.raft.election.Attempt.Cause;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
 
 /**
- * Stands for election when there is reason to, without waiting for the engine, whose timers run on whether or not a
- * leader was heard: they notice one that is gone up to two time-outs later. They remain behind this.
+ * Decides when a replica stands for election, and which votes it refuses to protect the leader's {@link Lease}.
+ * SOFAJRaft's own timers notice a missing leader up to two timeouts later; they remain as a fallback.
  *
- * <p>But for a process that is surely gone the others are asked first whether they would vote: who still hears the leader
- * says no, so a leader is not deposed because one of many links is broken.
+ * <p>Unless the leader's process is known to be gone, a replica first holds a pre-vote. Voters that still hear the leader
+ * refuse it, so one broken link does not depose a leader.
+ *
+ * <p>Time, in nanoseconds of a monotonic clock, and randomness are arguments, and the caller carries out the results.
+ * Thread-safe.
  */
 public final class Candidacy {
-    private static final Logger LOG = LoggerFactory.getLogger(Candidacy.class);
+    private static final long MILLI = 1_000_000;
 
-    /** How long the next in rank waits for the one before it to ask. */
+    /** How long a replica waits for the pre-vote of the one ranked before it. */
     private static final long RANK_MILLIS = 300;
 
-    /** As {@link #RANK_MILLIS}, for the one before it to be elected: disks may be slow, and two elections take longer. */
+    /** How long it waits for that one to be elected when the leader is gone: disks may be slow. */
     private static final long GONE_RANK_MILLIS = 600;
 
-    /** As {@link #RANK_MILLIS}, between those who can win where the first in rank cannot. */
+    /** As {@link #RANK_MILLIS}, among the replicas that refused a candidate which lacks entries. */
     private static final long DENIED_RANK_MILLIS = 50;
 
-    /** How long a group may be without a leader that is known before somebody asks. */
+    /** How long a group may have no known leader before the first pre-vote. */
     private static final long LEADERLESS_MILLIS = 100;
 
-    /** A leader is missing when it was silent for the election time-out and this part of it more. */
+    /** A leader is missing when it was silent for the election timeout plus this fraction of it. */
     private static final int MARGIN = 4;
 
-    /** How long an election under way is left alone, at least; up to as much more by the dice. */
+    /** An election under way is left alone for a random time between this and twice this. */
     private static final long ELECTION_MILLIS = 600;
 
-    /** So often a group without a leader asks again after {@link #LEADERLESS_MILLIS}: others may be just starting. */
-    private static final int EAGER_QUESTIONS = 15;
+    /** A group without a leader repeats its pre-vote quickly this many times, because other nodes may be starting. */
+    private static final int EAGER_PRE_VOTES = 15;
 
-    private static final Duration PATIENCE = Duration.ofMillis(500);
+    /** A request for a vote or a pre-vote in a term. */
+    public record VoteRequest(String candidate, long term, boolean preVote) {}
 
-    private final RaftNode node;
-    private final RaftLog group;
-    private final GroupEngine life;
+    private final String self;
+    private final long electionNanos;
 
-    /** Whether an earlier process may have acknowledged a leader for this replica. */
-    private final boolean hasPast;
+    /** Until then this replica may be bound by what its previous process promised a leader. */
+    private final long inheritedUntil;
 
-    /** When the leader was last heard, as {@link System#nanoTime} tells; written by the links' thread. */
-    private volatile long heard = System.nanoTime();
+    private long heardAt;
+    private long tickedAt;
 
-    /** Until when somebody else's attempt, or one's own, is left alone; any thread. */
-    private volatile long quietUntil = System.nanoTime();
+    /** Until when an attempt, its own or another's, is left alone. */
+    private long quietUntil;
 
-    /** When next to ask, 0 while there is no reason; owned by the watch of the node. */
-    private long askAt;
+    private boolean preVoteWanted;
+    private long preVoteAt;
+    private int preVotes;
 
-    /** How often it was asked for the present reason; owned as {@link #askAt}. */
-    private int questions;
+    /** The last pre-vote that this replica was asked for, or null. */
+    private VoteRequest asked;
 
-    private long lookedAt = System.nanoTime();
+    private long askedAt;
 
-    /** The last question whether this replica would vote: whose, for which term, when. */
-    private volatile Question asked = new Question("", 0, System.nanoTime());
-
-    private record Question(String candidate, long term, long at) {}
-
-    public Candidacy(RaftNode node, RaftLog group, GroupEngine life) {
-        this.node = node;
-        this.group = group;
-        this.life = life;
-        this.hasPast = life.savedTerm() > 0;
+    /**
+     * @param processStart when this process started
+     * @param hasPast whether an earlier process may have acknowledged a leader for this replica
+     */
+    public Candidacy(String self, long electionNanos, long processStart, boolean hasPast, long now) {
+        this.self = self;
+        this.electionNanos = electionNanos;
+        this.inheritedUntil = hasPast ? processStart + electionNanos : now;
+        this.heardAt = now;
+        this.tickedAt = now;
+        this.quietUntil = now;
     }
 
-    /** The leader gave a sign of life. */
-    public void heardLeader() {
-        heard = System.nanoTime();
+    /** An append or a heartbeat arrived. */
+    public synchronized void heardLeader(long now) {
+        heardAt = now;
     }
 
-    // --- reasons --------------------------------------------------------------------------------------------------
-
-    /** The process of a node is gone: if it led, the first in rank of those still here stands for election at once. */
-    public void processGone(String gone) {
-        if (!gone.equals(group.leader()) || !life.votes() || life.engine() == null) {
-            return;
-        }
-        int rank = candidates(gone).indexOf(node.node());
-        long term = life.savedTerm();
-        if (rank >= 0) {
-            life.later(rank * GONE_RANK_MILLIS, () -> {
-                if (!node.links().up(gone)) {
-                    stand(gone, term, "node " + gone + " is gone");
-                }
-            });
-        }
+    /** The process of a node has ended. If it led, the others stand in the order of their rank, without a pre-vote. */
+    public Optional<Attempt> processGone(ElectionView view, String gone) {
+        int rank = candidates(view, gone).indexOf(self);
+        return gone.equals(view.leader()) && view.running() && rank >= 0
+                ? Optional.of(new Attempt(Cause.LEADER_GONE, gone, view.term(), rank * GONE_RANK_MILLIS))
+                : Optional.empty();
     }
 
     /**
-     * A candidate asked. Who is helped is given time, so that two do not stand in each other's way. Who was denied because
-     * this replica has entries it lacks cannot win, and its next attempt is a time-out away: this one stands instead.
+     * Whether this replica must refuse a request, because each acknowledgement promises the leader that no other gets a vote
+     * for an election timeout. A candidate that held a pre-vote is refused if the leader was heard since. A candidate that
+     * held none was told to stand by the leader, or knows that the leader is gone.
      */
-    public void asked(RequestVoteRequest vote, Message answer) {
-        if (!(answer instanceof RequestVoteResponse response)) {
-            return;
-        }
-        String candidate = PeerNames.node(PeerId.parsePeer(vote.getServerId()));
-        if (response.getGranted()) {
-            if (!vote.getPreVote()) {
-                quietFor(electionMillis());
-            } else if (ranksBefore(candidate)) {
-                quietFor(RANK_MILLIS);
-            }
-        } else if (!vote.getPreVote()
-                && response.getTerm() == vote.getTerm()
-                && life.votedFor().isEmpty()) {
-            int rank = candidates(candidate).indexOf(node.node());
-            long term = vote.getTerm();
-            if (rank >= 0) {
-                life.later(
-                        rank * DENIED_RANK_MILLIS,
-                        () -> stand(group.leader(), term, candidate + " lacks entries and cannot lead"));
-            }
-        }
-    }
-
-    /**
-     * Whether this vote would break what an acknowledgement promised the leader: that for an election time-out nobody else
-     * is voted for. Who asked first, and stands because most agreed, is denied when the leader was heard since. Whoever
-     * stands without having asked has its reason: the leader hands on, or is gone.
-     */
-    public boolean breaksPromise(RequestVoteRequest vote) {
-        long now = System.nanoTime();
-        String candidate = PeerNames.node(PeerId.parsePeer(vote.getServerId()));
-        if (vote.getPreVote()) {
-            asked = new Question(candidate, vote.getTerm(), now);
+    public synchronized boolean breaksPromise(ElectionView view, VoteRequest request, long now) {
+        if (request.preVote()) {
+            asked = request;
+            askedAt = now;
             return inheritsPromise(now);
         }
-        Question before = asked;
-        String leader = group.leader();
-        return before.candidate().equals(candidate)
-                && before.term() == vote.getTerm()
-                && now - before.at() < node.electionNanos()
-                && now - heard < node.electionNanos()
-                && !leader.isEmpty()
-                && !leader.equals(candidate)
-                && node.links().up(leader);
-    }
-
-    /** Whom the process before acknowledged last is not on disk: a leader that is cut off may still count on it. */
-    private boolean inheritsPromise(long now) {
-        return hasPast && node.justBegun(now);
-    }
-
-    private boolean ranksBefore(String candidate) {
-        List<String> order = candidates("");
-        return order.indexOf(candidate) < order.indexOf(node.node());
-    }
-
-    private static long electionMillis() {
-        return ELECTION_MILLIS + ThreadLocalRandom.current().nextLong(ELECTION_MILLIS);
-    }
-
-    private void quietFor(long millis) {
-        quietUntil = System.nanoTime() + millis * 1_000_000;
-    }
-
-    /** Time passes: looks whether a leader is missing, and asks the others when it is this node's turn. */
-    public void look(long now) {
-        boolean stalled = now - lookedAt > node.electionNanos() / MARGIN;
-        lookedAt = now;
-        if (stalled) {
-            // This process was held up, not necessarily the leader: what it sent is still to be read.
-            heard = Math.max(heard, now - node.electionNanos());
-        }
-        String leader = group.leader();
-        boolean missing = leader.isEmpty() || now - heard > node.electionNanos() + node.electionNanos() / MARGIN;
-        if (!missing || leader.equals(node.node()) || !life.votes() || life.engine() == null) {
-            askAt = 0;
-            return;
-        }
-        List<String> candidates = candidates(leader);
-        int rank = candidates.indexOf(node.node());
-        if (candidates.size() <= voters().size() / 2 || rank < 0) {
-            askAt = 0;
-        } else if (askAt == 0) {
-            questions = 0;
-            askAt = now + (rank * RANK_MILLIS + (leader.isEmpty() ? LEADERLESS_MILLIS : 0)) * 1_000_000;
-        }
-        if (askAt != 0 && now - askAt >= 0 && now - quietUntil >= 0 && !inheritsPromise(now)) {
-            boolean eager = leader.isEmpty() && ++questions <= EAGER_QUESTIONS;
-            askAt = now + (eager ? LEADERLESS_MILLIS : electionMillis()) * 1_000_000;
-            ask(leader, candidates);
-        }
-    }
-
-    /** Who may stand, the first in rank first: voters there is a link to, without the one that is missing. */
-    private List<String> candidates(String missing) {
-        Set<String> voters = voters();
-        List<String> order = new ArrayList<>(group.ranked());
-        voters.stream().filter(voter -> !order.contains(voter)).forEach(order::add);
-        order.retainAll(voters);
-        order.removeIf(other -> other.equals(missing)
-                || (!other.equals(node.node()) && !node.links().up(other)));
-        return order;
-    }
-
-    private Set<String> voters() {
-        return life.members().voters();
-    }
-
-    // --- asking and standing --------------------------------------------------------------------------------------
-
-    /** Asks the others whether they would vote for this replica in the next term; if most would, it stands. */
-    private void ask(String missing, List<String> candidates) {
-        long term = life.savedTerm();
-        LogId last = life.lastId();
-        if (last == null || !life.mayStand()) {
-            return;
-        }
-        int needed = voters().size() / 2;
-        AtomicInteger granted = new AtomicInteger();
-        for (String other : candidates) {
-            if (other.equals(node.node())) {
-                continue;
-            }
-            byte[] question =
-                    Rpc.encode(request(other, term + 1, last).setPreVote(true).build());
-            var _ = node.links().request(other, Rpc.CHANNEL, question, PATIENCE).whenComplete((answer, failure) -> {
-                RequestVoteResponse said =
-                        failure == null ? response(answer) : RequestVoteResponse.getDefaultInstance();
-                if (said.getTerm() > term) {
-                    // Its vote of the term asked about is spent: standing now would be in vain, and cost a time-out.
-                    life.later(0, () -> catchUpWith(said.getTerm()));
-                } else if (said.getGranted() && granted.incrementAndGet() == needed) {
-                    life.later(0, () -> standUnlessQuiet(missing, term));
-                }
-            });
-        }
-    }
-
-    /** What is no answer to the question counts as a no. */
-    private static RequestVoteResponse response(byte[] answer) {
-        try {
-            return Rpc.decode(answer) instanceof RequestVoteResponse response
-                    ? response
-                    : RequestVoteResponse.getDefaultInstance();
-        } catch (InvalidProtocolBufferException e) {
-            return RequestVoteResponse.getDefaultInstance();
-        }
+        return asked != null
+                && asked.candidate().equals(request.candidate())
+                && asked.term() == request.term()
+                && now - askedAt < electionNanos
+                && now - heardAt < electionNanos
+                && !view.leader().equals(request.candidate())
+                && view.reachable().contains(view.leader());
     }
 
     /**
-     * Makes the engine take a newer term, by a request for a vote that cannot be granted: no log is shorter than the one it
-     * names. Should the engine have reached that term meanwhile, nothing happens.
-     */
-    private void catchUpWith(long term) {
-        if (life.savedTerm() < term && life.engine() instanceof NodeImpl present) {
-            var _ = present.handleRequestVoteRequest(request(node.node(), term, new LogId(-1, -1))
-                    .setPreVote(false)
-                    .build());
-        }
-    }
-
-    private RequestVoteRequest.Builder request(String voter, long term, LogId last) {
-        return RequestVoteRequest.newBuilder()
-                .setGroupId(RaftNode.engineName(group.name()))
-                .setServerId(PeerNames.peer(node.node()).toString())
-                .setPeerId(PeerNames.peer(voter).toString())
-                .setTerm(term)
-                .setLastLogIndex(last.getIndex())
-                .setLastLogTerm(last.getTerm());
-    }
-
-    private void standUnlessQuiet(String missing, long term) {
-        if (System.nanoTime() - quietUntil >= 0) {
-            stand(missing, term, missing.isEmpty() ? "nobody leads" : "nothing is heard of " + missing);
-        }
-    }
-
-    /**
-     * Stands for election, if nothing has changed since the reason came up.
+     * This replica has answered a request. It gives a candidate that it helps time to win. A candidate that it refused for
+     * lacking entries would try again only after a timeout, so this replica holds a pre-vote at once. It must not skip
+     * the pre-vote: the others may have elected that candidate all the same.
      *
-     * @param missing the leader that is gone, empty when there was none
+     * @param view as it is after the answer
      */
-    private void stand(String missing, long term, String reason) {
-        boolean settled = !group.leader().isEmpty() && !group.leader().equals(missing);
-        if (settled || life.savedTerm() != term || !life.mayStand()) {
+    public synchronized void answered(
+            ElectionView view, VoteRequest request, boolean granted, long now, RandomGenerator random) {
+        if (granted) {
+            List<String> order = candidates(view, "");
+            if (!request.preVote()) {
+                quietUntil = now + electionPause(random);
+            } else if (order.indexOf(request.candidate()) < order.indexOf(self)) {
+                quietUntil = now + RANK_MILLIS * MILLI;
+            }
             return;
         }
-        if (life.engine() instanceof NodeImpl present) {
-            LOG.info("group {}: {}, standing for election", group.name(), reason);
-            node.earlyElection();
-            quietFor(electionMillis());
-            String self = PeerNames.peer(node.node()).toString();
-            var _ = present.handleTimeoutNowRequest(
-                    TimeoutNowRequest.newBuilder()
-                            .setGroupId(RaftNode.engineName(group.name()))
-                            .setServerId(self)
-                            .setPeerId(self)
-                            .setTerm(term)
-                            .build(),
-                    new RpcRequestClosure(Replies.NOBODY));
+        int rank = candidates(view, request.candidate()).indexOf(self);
+        boolean behind = !request.preVote()
+                && view.term() == request.term()
+                && view.votedFor().isEmpty();
+        if (behind && rank >= 0) {
+            preVoteWanted = true;
+            preVotes = 0;
+            preVoteAt = now + rank * DENIED_RANK_MILLIS * MILLI;
+            quietUntil = now;
         }
+    }
+
+    /** Called many times in an election timeout. Returns a pre-vote to hold when the leader is missing and it is this replica's turn. */
+    public synchronized Optional<PreVote> tick(ElectionView view, long now, RandomGenerator random) {
+        if (now - tickedAt > electionNanos / MARGIN && now - heardAt > electionNanos) {
+            // This process was paused, so what the leader sent may still be unread.
+            heardAt = now - electionNanos;
+        }
+        tickedAt = now;
+        String leader = view.leader();
+        boolean missing = leader.isEmpty() || now - heardAt > electionNanos + electionNanos / MARGIN;
+        List<String> candidates = missing && view.running() ? candidates(view, leader) : List.of();
+        int rank = candidates.indexOf(self);
+        if (rank < 0 || candidates.size() <= view.voters().size() / 2) {
+            preVoteWanted = false;
+            return Optional.empty();
+        }
+        if (!preVoteWanted) {
+            preVoteWanted = true;
+            preVotes = 0;
+            preVoteAt = now + (rank * RANK_MILLIS + (leader.isEmpty() ? LEADERLESS_MILLIS : 0)) * MILLI;
+        }
+        if (now - preVoteAt < 0 || now - quietUntil < 0 || inheritsPromise(now)) {
+            return Optional.empty();
+        }
+        boolean eager = leader.isEmpty() && ++preVotes <= EAGER_PRE_VOTES;
+        preVoteAt = now + (eager ? LEADERLESS_MILLIS * MILLI : electionPause(random));
+        if (!view.mayStand()) {
+            return Optional.empty();
+        }
+        Attempt attempt = new Attempt(Cause.PRE_VOTE_WON, leader, view.term(), 0);
+        List<String> others =
+                candidates.stream().filter(other -> !other.equals(self)).toList();
+        return Optional.of(new PreVote(attempt, others, view.voters().size() / 2));
+    }
+
+    /** Whether the replica stands now: the attempt's delay is over, and its cause must still hold. */
+    public synchronized boolean stands(ElectionView view, Attempt attempt, long now, RandomGenerator random) {
+        boolean noNewLeader = view.leader().isEmpty() || view.leader().equals(attempt.node());
+        boolean holds = switch (attempt.cause()) {
+            case LEADER_GONE -> noNewLeader && !view.reachable().contains(attempt.node());
+            case PRE_VOTE_WON -> noNewLeader && now - quietUntil >= 0;
+        };
+        if (!holds || view.term() != attempt.term() || !view.mayStand() || !view.running()) {
+            return false;
+        }
+        quietUntil = now + electionPause(random);
+        return true;
+    }
+
+    /** Whom the previous process acknowledged is not on disk, and a leader that is cut off may still count on it. */
+    private boolean inheritsPromise(long now) {
+        return now - inheritedUntil < 0;
+    }
+
+    private static long electionPause(RandomGenerator random) {
+        return (ELECTION_MILLIS + random.nextLong(ELECTION_MILLIS)) * MILLI;
+    }
+
+    /** The voters that can be reached, this one included and {@code missing} left out, in the order of their rank. */
+    private List<String> candidates(ElectionView view, String missing) {
+        List<String> order = new ArrayList<>(view.ranked());
+        view.voters().stream().filter(voter -> !order.contains(voter)).forEach(order::add);
+        order.retainAll(view.voters());
+        order.removeIf(other -> other.equals(missing)
+                || (!other.equals(self) && !view.reachable().contains(other)));
+        return order;
     }
 }

@@ -12,7 +12,11 @@ import java.util.concurrent.locks.LockSupport;
  * events between them. The engine's thread waits when too much is on its way.
  */
 final class ApplyQueue {
-    private static final long MAX_BYTES = 64L << 20;
+    /** A group may always have this much waiting, whatever the others hold. */
+    static final long OWN_BYTES = 1 << 20;
+
+    /** The loop applies entries for about this long, then lets other work run. */
+    private static final long SLICE_NANOS = 1_000_000;
 
     /** A committed entry; the proposal is null on replicas that did not propose it. */
     record Committed(long index, byte[] data, int dataLength, Proposal proposal) {}
@@ -27,12 +31,14 @@ final class ApplyQueue {
 
     private final GroupLoop loop;
     private final Taker taker;
+    private final RaftMemory memory;
     private final ConcurrentLinkedQueue<Object> queue = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final AtomicLong bytes = new AtomicLong();
     private volatile boolean closed;
 
-    ApplyQueue(GroupLoop loop, Taker taker) {
+    ApplyQueue(GroupLoop loop, Taker taker, RaftMemory memory) {
+        this.memory = memory;
         this.loop = loop;
         this.taker = taker;
     }
@@ -44,12 +50,21 @@ final class ApplyQueue {
             size += entry.dataLength;
             queue.add(entry);
         }
-        long waiting = bytes.addAndGet(size);
+        count(size);
         schedule();
-        while (waiting > MAX_BYTES && !closed) {
+        while (full() && !closed) {
             LockSupport.parkNanos(500_000);
-            waiting = bytes.get();
         }
+    }
+
+    private void count(long change) {
+        bytes.addAndGet(change);
+        memory.unapplied().addAndGet(change);
+    }
+
+    /** Whether the node is above its budget and this group holds a part of it. Any thread. */
+    boolean full() {
+        return bytes.get() > OWN_BYTES && memory.unapplied().get() > memory.unappliedBudget();
     }
 
     /** Any thread. */
@@ -70,10 +85,11 @@ final class ApplyQueue {
 
     private void drain() {
         scheduled.set(false);
+        long begun = loop.steady();
         boolean run = false;
         for (Object next; (next = queue.poll()) != null; ) {
             if (next instanceof Committed entry) {
-                bytes.addAndGet(-entry.dataLength);
+                count(-entry.dataLength);
                 taker.entry(entry);
                 run = true;
             } else {
@@ -82,6 +98,10 @@ final class ApplyQueue {
                     taker.endOfRun();
                 }
                 ((Runnable) next).run();
+            }
+            if (loop.steady() - begun > SLICE_NANOS && !queue.isEmpty()) {
+                schedule();
+                break;
             }
         }
         if (run) {

@@ -2,7 +2,7 @@ package io.penstock.consensus.raft.group;
 
 import com.alipay.sofa.jraft.core.NodeImpl;
 import com.alipay.sofa.jraft.option.ApplyTaskMode;
-import io.penstock.consensus.raft.RaftOptions;
+import com.alipay.sofa.jraft.util.ByteBufferCollector;
 import io.penstock.consensus.raft.rpc.GroupOptions;
 import java.lang.reflect.Proxy;
 import java.util.List;
@@ -33,13 +33,19 @@ public final class EngineSetup {
         if (done) {
             return;
         }
-        done = true;
         for (String property : SINGLE_THREADS) {
             if (System.getProperty(property) == null) {
                 System.setProperty(property, "1");
             }
         }
+        // The links send from SOFAJRaft's buffers, so it must not reuse them. Its pools have no limit in bytes either.
+        System.setProperty("jraft.recyclers.maxCapacityPerThread", "0");
+        if (ByteBufferCollector.allocateByRecyclers(1).recycle()) {
+            throw new IllegalStateException("SOFAJRaft reuses its buffers: it was loaded before it was configured");
+        }
         loadWithoutItsSignalHandler();
+        TransferAbort.verify();
+        done = true;
     }
 
     /** The engine takes SIGUSR2 when it is loaded; that signal is the server's, so whoever had it gets it back. */
@@ -58,7 +64,9 @@ public final class EngineSetup {
         }
     }
 
-    public static void configure(GroupOptions target, RaftOptions options) {
+    static void configure(GroupOptions target, NodeContext node) {
+        NodeContext.Timing options = node.timing();
+        target.setAppendEntriesExecutors(node.appends());
         target.setElectionTimeoutMs(options.electionMillis());
         target.setSnapshotIntervalSecs(0);
         target.setDisableCli(true);
@@ -74,10 +82,11 @@ public final class EngineSetup {
         target.setLogUri("journal");
         target.setRaftMetaUri("journal");
         target.setSnapshotUri("mark");
-        com.alipay.sofa.jraft.option.RaftOptions raft = target.getRaftOptions();
+        var raft = target.getRaftOptions();
         raft.setDisruptorBufferSize(1024);
         raft.setMaxElectionDelayMs(options.spreadMillis());
-        raft.setMaxLogsInMemoryBytes(64L << 20);
+        raft.setMaxLogsInMemoryBytes(node.memory().logBudget());
+        raft.setMaxBodySize(256 << 10);
         raft.setEnableLogEntryChecksum(false);
         raft.setStepDownWhenVoteTimedout(true);
     }

@@ -15,14 +15,36 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the engine calls, on its own threads; hands everything to the group's loop. One life of the engine. */
+/** What the engine calls, on its own threads; hands everything to the group's loop. */
 final class GroupMachine extends StateMachineAdapter {
     private static final int RUN = 256;
 
-    private final RaftLog group;
+    /** A run ends at this size too, so that a replay does not read more of the log than the queue lets in. */
+    private static final int RUN_BYTES = 1 << 20;
+
+    /** Receives the engine's events, on the group's loop unless a method says otherwise. */
+    interface Listener {
+        void leads(long term);
+
+        void leadsNoMore(Status status);
+
+        void follows(String leader, long term);
+
+        void followsNoMore(long term);
+
+        void checkpointBegun(long index, Closure done);
+
+        /** Installs a copy of the state; on the engine's thread, which waits. */
+        boolean install(MarkStorage.Reader reader);
+
+        /** On the engine's thread. */
+        void engineFailed(String error);
+    }
+
+    private final Listener group;
     private final ApplyQueue delivery;
 
-    GroupMachine(RaftLog group, ApplyQueue delivery) {
+    GroupMachine(Listener group, ApplyQueue delivery) {
         this.group = group;
         this.delivery = delivery;
     }
@@ -30,13 +52,16 @@ final class GroupMachine extends StateMachineAdapter {
     @Override
     public void onApply(Iterator iterator) {
         List<ApplyQueue.Committed> run = new ArrayList<>();
+        long bytes = 0;
         while (iterator.hasNext()) {
             ByteBuffer data = iterator.getData();
             Proposal proposal = iterator.done() instanceof Proposal own ? own : null;
             int length = data.remaining();
             run.add(new ApplyQueue.Committed(iterator.getIndex(), EntryCodec.bytes(data), length, proposal));
             iterator.next();
-            if (run.size() == RUN) {
+            bytes += length;
+            if (run.size() == RUN || bytes >= RUN_BYTES) {
+                bytes = 0;
                 delivery.entries(run);
                 run = new ArrayList<>();
             }

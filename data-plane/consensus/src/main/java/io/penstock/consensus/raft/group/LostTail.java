@@ -3,7 +3,6 @@ package io.penstock.consensus.raft.group;
 import com.alipay.sofa.jraft.entity.LogId;
 import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
 import io.penstock.consensus.link.PeerLinks;
-import io.penstock.consensus.raft.RaftNode;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -48,9 +47,9 @@ public final class LostTail {
         }
     }
 
-    private final RaftNode node;
-    private final RaftLog group;
-    private final GroupEngine life;
+    private final NodeContext node;
+    private final ReplicaState state;
+    private final EngineHandle engine;
 
     /** Nothing of a later term can have been lost. */
     private final long termAtStart;
@@ -66,11 +65,11 @@ public final class LostTail {
 
     private long tellAt = askAt + TELL_NANOS;
 
-    LostTail(RaftNode node, RaftLog group, GroupEngine life) {
+    LostTail(NodeContext node, ReplicaState state, EngineHandle engine) {
         this.node = node;
-        this.group = group;
-        this.life = life;
-        this.termAtStart = life.savedTerm();
+        this.state = state;
+        this.engine = engine;
+        this.termAtStart = state.savedTerm();
     }
 
     /** Whether a candidate has all that this replica may have lost. */
@@ -85,8 +84,8 @@ public final class LostTail {
 
     /** Time passes while the replica is unsure: asks on, and says whether its log has all again that it may have lost. */
     boolean regained(long now) {
-        List<String> others = life.members().voters().stream()
-                .filter(voter -> !voter.equals(node.node()))
+        List<String> others = state.members().voters().stream()
+                .filter(voter -> !voter.equals(node.name()))
                 .toList();
         ends.values().stream()
                 .filter(end -> end.leads() && end.last().getTerm() >= termAtStart)
@@ -97,7 +96,7 @@ public final class LostTail {
                     .max(LogId::compareTo)
                     .orElseGet(LogId::new));
         }
-        if (reaches(life.lastId())) {
+        if (reaches(state.lastId())) {
             return true;
         }
         if (now - askAt >= 0) {
@@ -108,7 +107,7 @@ public final class LostTail {
             tellAt = now + TELL_NANOS;
             LOG.warn(
                     "group {}: this node ran with sync_interval and was not stopped cleanly; it votes once it has heard of a leader or of all of {}: start them",
-                    group.name(),
+                    state.group(),
                     others);
         }
         return false;
@@ -122,16 +121,16 @@ public final class LostTail {
 
     private void ask(String other) {
         var _ = node.links()
-                .request(other, CHANNEL, group.name().getBytes(StandardCharsets.UTF_8), PATIENCE)
+                .request(other, CHANNEL, state.group().getBytes(StandardCharsets.UTF_8), PATIENCE)
                 .thenAccept(answer -> ends.put(other, End.decode(answer)));
     }
 
     /** Tells one that is unsure where this replica's log ends. It may wait for the engine's lock. */
-    public void answer(PeerLinks.Request request) {
-        long term = life.savedTerm();
-        boolean leads = group.engineLeads();
-        LogId last = leads ? new LogId(life.lastIndex(), term) : life.lastId();
-        if (last == null || term != life.savedTerm() || leads != group.engineLeads()) {
+    void answer(PeerLinks.Request request) {
+        long term = state.savedTerm();
+        boolean leads = engine.leads();
+        LogId last = leads ? new LogId(state.lastIndex(), term) : state.lastId();
+        if (last == null || term != state.savedTerm() || leads != engine.leads()) {
             request.fail("the log changes, ask again");
         } else {
             request.reply(new End(last, leads).encode());

@@ -11,20 +11,31 @@ import io.penstock.consensus.raft.membership.PeerNames;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** A leader's changes of who learns and who votes, as {@link RaftGroup} describes them. Called on the group's loop. */
 final class MemberChanges {
 
     private static final long NUDGE_NANOS = 200_000_000L;
 
-    private final RaftLog group;
-    private final GroupEngine life;
+    private final NodeContext node;
+    private final ReplicaState state;
+    private final EngineHandle handle;
+    private final Supplier<Role> role;
     private final ApplyQueue delivery;
     private final GroupLoop loop;
 
-    MemberChanges(RaftLog group, GroupEngine life, ApplyQueue delivery, GroupLoop loop) {
-        this.group = group;
-        this.life = life;
+    MemberChanges(
+            NodeContext node,
+            ReplicaState state,
+            EngineHandle handle,
+            Supplier<Role> role,
+            ApplyQueue delivery,
+            GroupLoop loop) {
+        this.node = node;
+        this.state = state;
+        this.handle = handle;
+        this.role = role;
         this.delivery = delivery;
         this.loop = loop;
     }
@@ -41,14 +52,14 @@ final class MemberChanges {
 
     private CompletionStage<Void> withdrawLearners(List<String> nodes) {
         List<String> learners =
-                nodes.stream().filter(life.members().learners()::contains).toList();
+                nodes.stream().filter(state.members().learners()::contains).toList();
         return learners.isEmpty()
                 ? CompletableFuture.completedFuture(null)
                 : change((engine, done) -> engine.removeLearners(PeerNames.peers(learners), done));
     }
 
     CompletionStage<Void> removeReplica(String replica) {
-        return life.members().learners().contains(replica)
+        return state.members().learners().contains(replica)
                 ? withdrawLearners(List.of(replica))
                 : change((engine, done) -> engine.removePeer(PeerNames.peer(replica), done));
     }
@@ -57,7 +68,7 @@ final class MemberChanges {
         return withdrawLearners(voters)
                 .thenCompose(nothing -> change((engine, done) -> {
                     var configuration = new Configuration(PeerNames.peers(voters));
-                    life.members().learners().stream()
+                    state.members().learners().stream()
                             .filter(learner -> !voters.contains(learner))
                             .forEach(learner -> configuration.addLearner(PeerNames.peer(learner)));
                     engine.changePeers(configuration, done);
@@ -70,13 +81,14 @@ final class MemberChanges {
     }
 
     private CompletionStage<Void> change(Change change) {
-        Node engine = life.engine();
-        if (group.role() != Role.LEADER || engine == null) {
-            return group.notLedHere();
+        Node engine = handle.get();
+        if (role.get() != Role.LEADER || engine == null) {
+            return CompletableFuture.failedFuture(
+                    new IllegalStateException("group " + state.group() + " is not led from node " + node.name()));
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
         nudge(done);
-        group.control(() -> {
+        node.later(0, () -> {
             try {
                 change.ask(engine, status -> delivery.event(() -> settle(done, status)));
             } catch (RuntimeException e) {
@@ -89,8 +101,8 @@ final class MemberChanges {
     /** The engine counts a newcomer as caught up only when it answers to an entry: on a quiet group there is none. */
     private void nudge(CompletableFuture<Void> change) {
         loop.schedule(NUDGE_NANOS, () -> {
-            if (!change.isDone() && group.role() == Role.LEADER) {
-                life.proposeNothing();
+            if (!change.isDone() && role.get() == Role.LEADER) {
+                handle.proposeNothing();
                 nudge(change);
             }
         });

@@ -4,6 +4,7 @@ import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Status;
 import com.alipay.sofa.jraft.error.RaftError;
 import io.penstock.consensus.NotProposedException;
+import java.nio.ByteBuffer;
 
 /** An entry proposed here, until its outcome is known. */
 final class Proposal implements Closure {
@@ -12,7 +13,7 @@ final class Proposal implements Closure {
         void failed(Proposal proposal, Throwable cause);
     }
 
-    final byte[] data;
+    final ByteBuffer data;
     final int length;
     final Object attachment;
     private final Hearer hearer;
@@ -20,7 +21,7 @@ final class Proposal implements Closure {
     /** Owned by the loop: the outcome was told. */
     boolean settled;
 
-    Proposal(byte[] data, int length, Object attachment, Hearer hearer) {
+    Proposal(ByteBuffer data, int length, Object attachment, Hearer hearer) {
         this.data = data;
         this.length = length;
         this.attachment = attachment;

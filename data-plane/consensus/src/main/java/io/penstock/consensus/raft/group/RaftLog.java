@@ -2,8 +2,8 @@ package io.penstock.consensus.raft.group;
 
 import com.alipay.sofa.jraft.Closure;
 import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.StateMachine;
 import com.alipay.sofa.jraft.Status;
-import com.alipay.sofa.jraft.core.State;
 import com.alipay.sofa.jraft.entity.PeerId;
 import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
 import com.alipay.sofa.jraft.entity.Task;
@@ -12,12 +12,13 @@ import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.NotProposedException;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.Replica;
+import io.penstock.consensus.ReplicatedLog.Role;
 import io.penstock.consensus.Snapshots;
-import io.penstock.consensus.raft.RaftNode;
+import io.penstock.consensus.raft.election.Lease;
 import io.penstock.consensus.raft.log.EntryCodec;
 import io.penstock.consensus.raft.log.MarkStorage;
 import io.penstock.consensus.raft.membership.PeerNames;
-import io.penstock.storage.StorageException;
+import io.penstock.consensus.raft.rpc.LinkRpcClient;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -25,23 +26,30 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A group on the Raft engine: the port towards the state machine. */
-public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hearer {
+public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hearer, GroupMachine.Listener {
     private static final Logger LOG = LoggerFactory.getLogger(RaftLog.class);
 
-    private final RaftNode node;
+    private final NodeContext node;
     private final String name;
     private final GroupLoop loop;
-    private final Snapshots snapshots;
-    private final GroupEngine life;
+    private final Consumer<RaftLog> closed;
     private final ApplyQueue delivery;
+    private final SnapshotTransfer copies;
+    private final EngineHandle handle;
+    private final ReplicaState state;
+    private final Lease lease;
+    private final Elections elections;
+    private final Replication replication;
+    private final GroupEngine runner;
+    private final GroupEndpoint endpoint;
     private final MemberChanges changes;
     private final Transfer transfer = new Transfer();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -67,7 +75,6 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
     private volatile long applied;
     private volatile long pendingBytes;
     private volatile boolean closing;
-    private volatile List<String> ranked = List.of();
 
     /** Leadership on its way to another node. Owned by the loop. */
     private static final class Transfer {
@@ -79,30 +86,27 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
         }
     }
 
-    public RaftLog(RaftNode node, String name, GroupLoop loop, Snapshots snapshots) {
+    /** @param closed is called on the loop once the group has stopped applying entries */
+    public RaftLog(NodeContext node, String name, GroupLoop loop, Snapshots snapshots, Consumer<RaftLog> closed) {
         this.node = node;
         this.name = name;
         this.loop = loop;
-        this.snapshots = snapshots;
-        this.delivery = new ApplyQueue(loop, this);
-        this.life = new GroupEngine(node, this, delivery, loop);
-        this.changes = new MemberChanges(this, life, delivery, loop);
+        this.closed = closed;
+        this.delivery = new ApplyQueue(loop, this, node.memory());
+        this.copies = new SnapshotTransfer(node.links(), name, snapshots);
+        this.handle = new EngineHandle(name);
+        this.state = new ReplicaState(node, name, handle, copies::fetch, this::membersChanged);
+        this.lease = new Lease(node.name(), state::members, node.timing().electionNanos());
+        this.elections = new Elections(node, state, handle, this::leader);
+        this.replication = new Replication(node, state, handle, loop, this::idleLeader);
+        this.runner = new GroupEngine(
+                node, state, handle, lease, replication, new GroupMachine(this, delivery), this::yieldLeadership);
+        this.endpoint = new GroupEndpoint(state, handle, lease, elections, replication, copies, delivery);
+        this.changes = new MemberChanges(node, state, handle, this::role, delivery, loop);
     }
 
-    public GroupEngine life() {
-        return life;
-    }
-
-    public Snapshots snapshots() {
-        return snapshots;
-    }
-
-    public List<String> ranked() {
-        return ranked;
-    }
-
-    boolean closing() {
-        return closing;
+    public GroupEndpoint endpoint() {
+        return endpoint;
     }
 
     // --- state machine and proposals ------------------------------------------------------------------------------
@@ -110,11 +114,11 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
     @Override
     public void start(StateMachine stateMachine, long appliedIndex) {
         machine = stateMachine;
-        applied = Math.max(appliedIndex, life.marks().lastIndex());
-        term = life.savedTerm();
-        role = life.votes() ? Role.CANDIDATE : Role.LEARNER;
+        applied = Math.max(appliedIndex, state.marks().lastIndex());
+        term = state.savedTerm();
+        role = state.votes() ? Role.CANDIDATE : Role.LEARNER;
         machine.roleChanged(role, "", term);
-        life.begin();
+        runner.begin();
     }
 
     @Override
@@ -124,11 +128,12 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
 
     @Override
     public void propose(long timestampNanos, byte[] entry, int length, Object attachment, boolean async) {
+        assert loop.inLoop() : "propose is called off the loop of group " + name;
         if (length > MAX_ENTRY_BYTES) {
             throw new IllegalArgumentException("entry of " + length + " bytes; the most is " + MAX_ENTRY_BYTES);
         }
         lastTimestamp = Math.max(timestampNanos, lastTimestamp + 1);
-        byte[] data = EntryCodec.data(entry, length, lastTimestamp, async);
+        ByteBuffer data = EntryCodec.data(entry, length, lastTimestamp, async);
         Proposal proposal = new Proposal(data, length, attachment, this);
         pendingBytes(length);
         if (role != Role.LEADER || closing) {
@@ -141,8 +146,8 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
     }
 
     private void submit(Proposal proposal) {
-        Task task = new Task(ByteBuffer.wrap(proposal.data), proposal, term);
-        Node engine = life.engine();
+        Task task = new Task(proposal.data, proposal, term);
+        Node engine = handle.get();
         try {
             if (engine == null) {
                 refuse(proposal);
@@ -157,7 +162,7 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
 
     /** Not from within: the caller is not prepared to hear of it before propose returns. */
     private void refuse(Proposal proposal) {
-        failed(proposal, new NotProposedException("group " + name + " is not led from node " + node.node()));
+        failed(proposal, new NotProposedException("group " + name + " is not led from node " + node.name()));
     }
 
     @Override
@@ -205,12 +210,12 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
         }
         // Only now: what the state machine has just proposed tells the followers by itself.
         if (idleLeader()) {
-            life.committed();
+            replication.committed();
         }
     }
 
     /** Leads, and nothing that would tell the followers what is committed is on its way to them. Any thread. */
-    boolean idleLeader() {
+    private boolean idleLeader() {
         return role == Role.LEADER && pendingBytes == 0;
     }
 
@@ -222,32 +227,39 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
 
     // --- what the engine tells, on the loop -----------------------------------------------------------------------
 
-    void leads(long newTerm) {
+    @Override
+    public void leads(long newTerm) {
         boolean handedBack = transfer.active() && role == Role.LEADER && newTerm == term;
         if (handedBack) {
-            endTransfer("node " + node.node() + " leads again: the other did not take over in time", true);
+            endTransfer("node " + node.name() + " leads again: the other did not take over in time", true);
             return;
         }
         if (isBygone(newTerm)) {
             return;
         }
-        life.leads(newTerm);
-        become(Role.LEADER, node.node(), newTerm);
+        lease.leads(newTerm, System.nanoTime());
+        LinkRpcClient client = handle.client();
+        if (client != null) {
+            client.forgetFollowers();
+        }
+        become(Role.LEADER, node.name(), newTerm);
         if (transfer.active()) {
-            endTransfer("node " + node.node() + " was elected again", false);
+            endTransfer("node " + node.name() + " was elected again", false);
         }
     }
 
-    void leadsNoMore(Status status) {
+    @Override
+    public void leadsNoMore(Status status) {
         // While leadership is handed over nobody is told before it has another leader, or the old one again.
         if (!(transfer.active() && status.getRaftError() == RaftError.ETRANSFERLEADERSHIP)) {
-            become(life.votes() ? Role.CANDIDATE : Role.LEARNER, "", term);
+            become(state.votes() ? Role.CANDIDATE : Role.LEARNER, "", term);
         }
     }
 
-    void follows(String newLeader, long newTerm) {
+    @Override
+    public void follows(String newLeader, long newTerm) {
         if (!isBygone(newTerm)) {
-            become(life.votes() ? Role.FOLLOWER : Role.LEARNER, newLeader, newTerm);
+            become(state.votes() ? Role.FOLLOWER : Role.LEARNER, newLeader, newTerm);
         }
     }
 
@@ -257,11 +269,12 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
      * has to hear of it all the same.
      */
     private boolean isBygone(long begun) {
-        return role != Role.LEADER && life.savedTerm() > begun;
+        return role != Role.LEADER && state.savedTerm() > begun;
     }
 
-    void followsNoMore(long newTerm) {
-        become(life.votes() ? Role.CANDIDATE : Role.LEARNER, "", newTerm);
+    @Override
+    public void followsNoMore(long newTerm) {
+        become(state.votes() ? Role.CANDIDATE : Role.LEARNER, "", newTerm);
     }
 
     private void become(Role next, String newLeader, long newTerm) {
@@ -278,10 +291,10 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
     }
 
     /** The members have changed; any thread. */
-    void membersChanged() {
-        life.lease().membersChanged(System.nanoTime());
+    private void membersChanged() {
+        lease.membersChanged(System.nanoTime());
         delivery.event(() -> {
-            boolean votes = life.votes();
+            boolean votes = state.votes();
             if (role == Role.LEARNER && votes) {
                 become(leader.isEmpty() ? Role.CANDIDATE : Role.FOLLOWER, leader, term);
             } else if ((role == Role.FOLLOWER || role == Role.CANDIDATE) && !votes) {
@@ -290,40 +303,33 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
         });
     }
 
-    void engineFailed(String error) {
+    @Override
+    public void engineFailed(String error) {
         if (closing) {
             LOG.debug("group {} fails while it is closed: {}", name, error);
             return;
         }
         node.groupFailed(name, error);
         delivery.event(() -> become(Role.CANDIDATE, "", term));
-        life.restartLater();
+        runner.restartLater();
     }
 
     // --- checkpoints and copies -----------------------------------------------------------------------------------
 
     @Override
     public void beginCheckpoint(LongConsumer begun) {
-        Node engine = life.engine();
+        Node engine = handle.get();
         if (engine == null || role == Role.STOPPED || checkpointWanted != null || checkpointing != null) {
             begun.accept(-1);
             return;
         }
         checkpointWanted = begun;
         // It takes a lock that is held while others write.
-        control(() -> engine.snapshot(status -> delivery.event(() -> checkpointAnswered(begun, status))));
+        node.later(0, () -> engine.snapshot(status -> delivery.event(() -> checkpointAnswered(begun, status))));
     }
 
-    /** Runs it on a thread that may wait. */
-    void control(Runnable task) {
-        try {
-            node.control().execute(task);
-        } catch (RejectedExecutionException e) {
-            LOG.debug("group {} is asked for something while its node stops", name);
-        }
-    }
-
-    void checkpointBegun(long index, Closure done) {
+    @Override
+    public void checkpointBegun(long index, Closure done) {
         LongConsumer begun = checkpointWanted;
         checkpointWanted = null;
         if (begun == null || role == Role.STOPPED) {
@@ -357,11 +363,11 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
 
     @Override
     public void force() {
-        life.log().force();
+        state.log().force();
     }
 
-    /** Puts a copy in force; on the engine's thread, which waits. */
-    boolean install(MarkStorage.Reader reader) {
+    @Override
+    public boolean install(MarkStorage.Reader reader) {
         Snapshots.Staged staged = reader.take();
         if (staged == null) {
             return true;
@@ -380,45 +386,30 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
                 done.completeExceptionally(e);
             }
         });
-        try {
-            while (!closing) {
-                try {
-                    done.get(100, TimeUnit.MILLISECONDS);
-                    life.installed(meta);
-                    LOG.info("group {}: installed a copy of the state at entry {}", name, meta.getLastIncludedIndex());
-                    return true;
-                } catch (TimeoutException e) {
-                    LOG.trace("the loop installs a copy");
-                }
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | IOException | StorageException e) {
-            LOG.error("group {}: a copy of the state cannot be installed", name, e);
-        }
-        return false;
+        return copies.awaitInstalled(done, meta, state, () -> closing);
     }
 
     // --- leadership and members -----------------------------------------------------------------------------------
 
     @Override
     public CompletionStage<Void> transferLeadership(String target) {
-        Node engine = life.engine();
+        Node engine = handle.get();
         if (role != Role.LEADER || engine == null) {
-            return notLedHere();
+            return failedStage("group " + name + " is not led from node " + node.name());
         }
         if (transfer.active()) {
             return failedStage("leadership of group " + name + " is on its way already");
         }
-        String chosen = target.isEmpty() ? new ReplicaView(node, this, life).successor() : target;
+        String chosen =
+                target.isEmpty() ? new ReplicaView(node, this, state, handle).successor(elections.ranked()) : target;
         if (chosen.isEmpty()) {
             return failedStage("no other voter of group " + name + " is up to date");
         }
         CompletableFuture<Void> done = new CompletableFuture<>();
         transfer.done = done;
-        control(() -> {
+        node.later(0, () -> {
             Status status = engine.transferLeadershipTo(PeerNames.peer(chosen));
-            if (!status.isOk() || chosen.equals(node.node())) {
+            if (!status.isOk() || chosen.equals(node.name())) {
                 delivery.event(() -> {
                     if (transfer.done == done) {
                         endTransfer(status.isOk() ? null : status.toString(), true);
@@ -430,7 +421,7 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
     }
 
     /** The disk takes nothing here: hands leadership on if there is anyone to take it. Any thread. */
-    public void yieldLeadership() {
+    private void yieldLeadership() {
         delivery.event(() -> {
             if (role == Role.LEADER && !transfer.active()) {
                 // Asked again and again while the disk takes nothing.
@@ -481,17 +472,13 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
         return changes.changeVoters(voters);
     }
 
-    <T> CompletionStage<T> notLedHere() {
-        return failedStage("group " + name + " is not led from node " + node.node());
-    }
-
     private static <T> CompletionStage<T> failedStage(String reason) {
         return CompletableFuture.failedFuture(new IllegalStateException(reason));
     }
 
     @Override
     public CompletionStage<Long> readIndex() {
-        Node engine = life.engine();
+        Node engine = handle.get();
         if (engine == null) {
             return failedStage("group " + name + " has not begun");
         }
@@ -500,20 +487,20 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
 
     @Override
     public void preferLeaders(List<String> order) {
-        ranked = List.copyOf(order);
+        elections.preferLeaders(order);
     }
 
     // --- what is known --------------------------------------------------------------------------------------------
 
     @Override
     public List<Replica> replicas() {
-        return new ReplicaView(node, this, life).replicas();
+        return new ReplicaView(node, this, state, handle).replicas();
     }
 
     @Override
     public Ballot ballot() {
-        PeerId peer = PeerId.parsePeer(life.votedFor());
-        return new Ballot(peer == null || peer.isEmpty() ? "" : PeerNames.node(peer), life.remembersAll());
+        PeerId peer = PeerId.parsePeer(state.votedFor());
+        return new Ballot(peer == null || peer.isEmpty() ? "" : PeerNames.node(peer), state.remembersAll());
     }
 
     @Override
@@ -523,7 +510,7 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
 
     @Override
     public long lastIndex() {
-        return Math.max(life.lastIndex(), life.marks().lastIndex());
+        return Math.max(state.lastIndex(), state.marks().lastIndex());
     }
 
     @Override
@@ -538,7 +525,7 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
 
     @Override
     public boolean holdsLease() {
-        return role == Role.LEADER && life.lease().holdsIn(term, System.nanoTime());
+        return role == Role.LEADER && lease.holdsIn(term, System.nanoTime());
     }
 
     @Override
@@ -554,11 +541,6 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
     @Override
     public long appliedIndex() {
         return applied;
-    }
-
-    boolean engineLeads() {
-        Node engine = life.engine();
-        return engine != null && engine.getNodeState() == State.STATE_LEADER;
     }
 
     // --- end ------------------------------------------------------------------------------------------------------
@@ -591,7 +573,7 @@ public final class RaftLog implements RaftGroup, ApplyQueue.Taker, Proposal.Hear
         }
         checkpointed(0);
         delivery.close();
-        node.closed(this);
-        life.end(() -> stopped.complete(null));
+        closed.accept(this);
+        runner.end(() -> stopped.complete(null));
     }
 }

@@ -1,8 +1,8 @@
 package io.penstock.consensus.raft.group;
 
+import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.Replica;
 import io.penstock.consensus.ReplicatedLog.Role;
-import io.penstock.consensus.raft.RaftNode;
 import io.penstock.consensus.raft.membership.Members;
 import io.penstock.consensus.raft.rpc.FollowerProgress;
 import java.util.ArrayList;
@@ -10,18 +10,20 @@ import java.util.List;
 
 /** The replicas of a group as a node sees them. Any thread. */
 final class ReplicaView {
-    private final RaftNode node;
-    private final RaftLog group;
-    private final GroupEngine life;
+    private final NodeContext node;
+    private final RaftGroup group;
+    private final ReplicaState state;
+    private final EngineHandle engine;
 
-    ReplicaView(RaftNode node, RaftLog group, GroupEngine life) {
+    ReplicaView(NodeContext node, RaftGroup group, ReplicaState state, EngineHandle engine) {
         this.node = node;
         this.group = group;
-        this.life = life;
+        this.state = state;
+        this.engine = engine;
     }
 
     List<Replica> replicas() {
-        Members members = life.members();
+        Members members = state.members();
         List<Replica> replicas = new ArrayList<>();
         for (String replica : members.all()) {
             replicas.add(describe(replica, members.voters().contains(replica)));
@@ -30,11 +32,10 @@ final class ReplicaView {
     }
 
     /** The first in rank of the other voters that are up to date; empty when there is none. */
-    String successor() {
+    String successor(List<String> order) {
         List<Replica> candidates = replicas().stream()
                 .filter(replica -> replica.voter() && replica.current() && !replica.offline() && !replica.leader())
                 .toList();
-        List<String> order = group.ranked();
         return order.stream()
                 .filter(rankedNode ->
                         candidates.stream().anyMatch(replica -> replica.node().equals(rankedNode)))
@@ -44,20 +45,20 @@ final class ReplicaView {
 
     private Replica describe(String replica, boolean voter) {
         boolean leads = replica.equals(group.leader());
-        if (replica.equals(node.node())) {
+        if (replica.equals(node.name())) {
             boolean current = group.role() == Role.LEADER || !group.leader().isEmpty();
             return new Replica(replica, voter, leads, current, 0, 0, false);
         }
         boolean offline = !node.links().up(replica);
-        FollowerProgress follower = group.role() == Role.LEADER ? life.follower(replica) : null;
+        FollowerProgress follower = group.role() == Role.LEADER ? engine.follower(replica) : null;
         if (follower == null || follower.lastIndex() < 0) {
             long age = follower == null ? -1 : follower.silentNanos(System.nanoTime());
             return new Replica(replica, voter, leads, leads && !offline, -1, age, offline);
         }
         long age = follower.silentNanos(System.nanoTime());
         long lag = Math.max(0, group.lastIndex() - follower.lastIndex());
-        boolean heard = age >= 0 && age < node.electionNanos();
-        boolean current = heard && !offline && follower.lastIndex() >= life.committedIndex();
+        boolean heard = age >= 0 && age < node.timing().electionNanos();
+        boolean current = heard && !offline && follower.lastIndex() >= engine.committedIndex();
         return new Replica(replica, voter, leads, current, lag, age, offline);
     }
 }

@@ -1,13 +1,10 @@
 package io.penstock.consensus.raft.log;
 
-/** What the parts of a node's engine tell it; any thread. */
+/** Receives the disk faults of one group; any thread. */
 public interface DiskEvents {
     /** The process must not go on. */
     void fatal(String reason);
 
-    /** The disk takes nothing of this group for now. */
-    void diskRefuses(String group);
-
-    /** A group's engine has failed: with the error it had. */
-    void groupFailed(String group, String error);
+    /** The disk takes nothing of the group for now. */
+    void diskRefuses();
 }

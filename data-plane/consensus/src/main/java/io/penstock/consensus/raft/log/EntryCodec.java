@@ -8,6 +8,7 @@ import io.penstock.storage.journal.JournalEntry;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /**
@@ -17,17 +18,20 @@ import java.util.List;
  */
 public final class EntryCodec {
     public static final int TRAILER = Long.BYTES + 1;
+    /** Shorter entries are copied, which frees the proposer's buffer. */
+    private static final int IN_PLACE_BYTES = 4096;
+
     private static final int ASYNC = 1;
     private static final int NOTHING = 2;
 
     private EntryCodec() {}
 
-    /** The data of an entry: what the state machine proposes, and the trailer. */
-    public static byte[] data(byte[] bytes, int length, long timestampNanos, boolean async) {
-        byte[] data = new byte[length + TRAILER];
-        System.arraycopy(bytes, 0, data, 0, length);
+    /** The data of an entry: what the state machine proposes, and the trailer. A long entry with room behind it is not copied. */
+    public static ByteBuffer data(byte[] bytes, int length, long timestampNanos, boolean async) {
+        boolean inPlace = length >= IN_PLACE_BYTES && bytes.length - length >= TRAILER;
+        byte[] data = inPlace ? bytes : Arrays.copyOf(bytes, length + TRAILER);
         ByteBuffer.wrap(data, length, TRAILER).putLong(timestampNanos).put((byte) (async ? ASYNC : 0));
-        return data;
+        return ByteBuffer.wrap(data, 0, length + TRAILER);
     }
 
     /** An entry that says nothing to the state machine. */

@@ -12,7 +12,7 @@ final class RecentEntries {
     static final int MAX_ENTRIES = 16;
 
     /** The newest entry is kept whatever its size. */
-    static final int MAX_BYTES = 2 << 20;
+    static final int MAX_BYTES = Math.clamp(Runtime.getRuntime().maxMemory() / 512, 512 << 10, 2 << 20);
 
     private record Kept(LogEntry entry, int bytes) {}
 
@@ -22,7 +22,7 @@ final class RecentEntries {
     private long bytes;
 
     synchronized void add(LogEntry entry) {
-        int size = entry.getData() != null ? entry.getData().remaining() : 0;
+        int size = entry.getData() != null ? entry.getData().capacity() : 0;
         kept.addFirst(new Kept(entry, size));
         bytes += size;
         while (kept.size() > MAX_ENTRIES || (bytes > MAX_BYTES && kept.size() > 1)) {

@@ -80,6 +80,6 @@ public final class RetryingWriter {
             waiting = true;
             LOG.error("group {} waits for the disk: {}", group, cause.getMessage());
         }
-        events.diskRefuses(group);
+        events.diskRefuses();
     }
 }

@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 public final class GroupOptions extends NodeOptions {
     private final PeerLinks links;
     private final Lease lease;
+    private final AppendWindow window;
     private final Consumer<String> stuck;
     private final Consumer<String> acknowledged;
     private final BiFunction<String, TimeoutNowRequest, TransferProbe> offers;
@@ -23,6 +24,7 @@ public final class GroupOptions extends NodeOptions {
     public GroupOptions(
             PeerLinks links,
             Lease lease,
+            AppendWindow window,
             Consumer<String> stuck,
             Consumer<String> acknowledged,
             BiFunction<String, TimeoutNowRequest, TransferProbe> offers,
@@ -30,6 +32,8 @@ public final class GroupOptions extends NodeOptions {
             BooleanSupplier mayStand) {
         this.links = links;
         this.lease = lease;
+        this.window = window;
+        setRaftOptions(window);
         this.stuck = stuck;
         this.acknowledged = acknowledged;
         this.offers = offers;
@@ -39,6 +43,10 @@ public final class GroupOptions extends NodeOptions {
 
     PeerLinks links() {
         return links;
+    }
+
+    AppendWindow window() {
+        return window;
     }
 
     Lease lease() {

@@ -20,6 +20,7 @@ import io.penstock.consensus.link.PeerLinks;
 import io.penstock.consensus.raft.membership.PeerNames;
 import java.time.Duration;
 import java.util.Map;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -112,23 +113,40 @@ public final class LinkRpcClient implements RpcClient {
         boolean counts = append != null && (carries > 0 || !append.hasData());
         long sentAt = System.nanoTime();
         TransferProbe takeover = request instanceof TimeoutNowRequest offer ? options.offers(node, offer) : null;
-        // Written here: the engine uses the buffer of the data again once it has an answer.
-        byte[] payload = Rpc.encode(append == null ? (Message) request : tell(node, append, sentAt));
+        int dataBytes = append == null ? 0 : append.getData().size();
         // Answers to appends go on where they come in, the links' thread; others may force the disk.
         Executor executor = append == null ? callback.executor() : Runnable::run;
         Call call = new Call(executor, callback.executor());
-        var _ = links.request(node, Rpc.CHANNEL, payload, Duration.ofMillis(timeoutMs))
-                .whenComplete((answer, failure) -> run(call.executor(), () -> {
-                    if (failure == null) {
-                        answered(new Sent(node, term, sentAt, carries, counts), answer, callback);
-                    } else {
-                        failed(node, failure, carries, callback);
-                    }
-                }));
+        Message message = append == null ? (Message) request : tell(node, append, sentAt);
+        CompletionStage<byte[]> sent = send(node, message, Duration.ofMillis(timeoutMs));
+        options.window().add(dataBytes);
+        var _ = sent.whenComplete((answer, failure) -> {
+            options.window().add(-dataBytes);
+            run(call.executor(), () -> {
+                if (failure == null) {
+                    answered(new Sent(node, term, sentAt, carries, counts), answer, callback);
+                } else {
+                    failed(node, failure, carries, callback);
+                }
+            });
+        });
         call.returned = true;
         if (takeover != null) {
             takeover.ask();
         }
+    }
+
+    /** Heartbeats and votes overtake entries. Everything else keeps its order, which {@link TransferProbe} relies on. */
+    private CompletionStage<byte[]> send(String node, Message message, Duration timeout) {
+        if (message instanceof AppendEntriesRequest append && !append.getData().isEmpty()) {
+            return links.request(
+                    node, Rpc.CHANNEL, Rpc.encodeHead(append), append.getData().asReadOnlyByteBuffer(), timeout);
+        }
+        boolean heartbeat =
+                message instanceof AppendEntriesRequest append && append.getEntriesCount() == 0 && !append.hasData();
+        return heartbeat || message instanceof RequestVoteRequest
+                ? links.requestUrgent(node, Rpc.CHANNEL, Rpc.encode(message), timeout)
+                : links.request(node, Rpc.CHANNEL, Rpc.encode(message), timeout);
     }
 
     private AppendEntriesRequest tell(String node, AppendEntriesRequest append, long now) {

@@ -1,8 +1,10 @@
 package io.penstock.consensus.raft.rpc;
 
+import com.alipay.sofa.jraft.error.RaftError;
 import com.alipay.sofa.jraft.rpc.Connection;
 import com.alipay.sofa.jraft.rpc.RpcContext;
 import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.ErrorResponse;
 import com.google.protobuf.Message;
 import io.penstock.consensus.link.PeerLinks;
 
@@ -35,10 +37,24 @@ public final class Replies implements RpcContext {
         if (request == null) {
             return;
         }
-        request.reply(
+        request.replyUrgent(
                 learns && response instanceof AppendEntriesResponse append
                         ? Rpc.encodeLearned(append)
                         : Rpc.encode((Message) response));
+    }
+
+    /** SOFAJRaft's handlers return null when they answer later. */
+    public void sendIfAny(Message response) {
+        if (response != null) {
+            sendResponse(response);
+        }
+    }
+
+    public void sendError(RaftError error, String message) {
+        sendResponse(ErrorResponse.newBuilder()
+                .setErrorCode(error.getNumber())
+                .setErrorMsg(message)
+                .build());
     }
 
     @Override

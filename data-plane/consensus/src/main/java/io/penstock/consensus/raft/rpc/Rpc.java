@@ -17,6 +17,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 
@@ -75,6 +76,29 @@ public final class Rpc {
         try {
             CodedOutputStream out = CodedOutputStream.newInstance(bytes, 1, bytes.length - 1);
             message.writeTo(out);
+            out.checkNoSpaceLeft();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return bytes;
+    }
+
+    /** An append up to its data. With the data behind it, this is what {@link #encode} returns. */
+    static byte[] encodeHead(AppendEntriesRequest append) {
+        Message head = append.toBuilder().clearData().build();
+        int field = AppendEntriesRequest.DATA_FIELD_NUMBER;
+        int dataBytes = append.getData().size();
+        byte[] bytes = new byte
+                [1
+                        + head.getSerializedSize()
+                        + CodedOutputStream.computeTagSize(field)
+                        + CodedOutputStream.computeUInt32SizeNoTag(dataBytes)];
+        bytes[0] = Kind.APPEND.code;
+        try {
+            CodedOutputStream out = CodedOutputStream.newInstance(bytes, 1, bytes.length - 1);
+            head.writeTo(out);
+            out.writeTag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+            out.writeUInt32NoTag(dataBytes);
             out.checkNoSpaceLeft();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -1,0 +1,191 @@
+package io.penstock.consensus.raft.group;
+
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
+import io.penstock.consensus.raft.election.Attempt;
+import io.penstock.consensus.raft.election.Candidacy;
+import io.penstock.consensus.raft.election.Candidacy.VoteRequest;
+import io.penstock.consensus.raft.election.ElectionView;
+import io.penstock.consensus.raft.election.PreVote;
+import io.penstock.consensus.raft.membership.Members;
+import io.penstock.consensus.raft.membership.PeerNames;
+import io.penstock.consensus.raft.rpc.Replies;
+import io.penstock.consensus.raft.rpc.Rpc;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects a group's {@link Candidacy} to the clock, the peer links and SOFAJRaft. Any thread. */
+final class Elections {
+    private static final Logger LOG = LoggerFactory.getLogger(Elections.class);
+    private static final Duration PRE_VOTE_TIMEOUT = Duration.ofMillis(500);
+
+    private final NodeContext node;
+    private final ReplicaState state;
+    private final EngineHandle engine;
+    private final Supplier<String> leader;
+    private final Candidacy candidacy;
+    private final LostTail tail;
+    private volatile List<String> ranked = List.of();
+
+    Elections(NodeContext node, ReplicaState state, EngineHandle engine, Supplier<String> leader) {
+        this.node = node;
+        this.state = state;
+        this.engine = engine;
+        this.leader = leader;
+        this.candidacy = new Candidacy(
+                node.name(),
+                node.timing().electionNanos(),
+                node.timing().processStart(),
+                state.savedTerm() > 0,
+                System.nanoTime());
+        this.tail = new LostTail(node, state, engine);
+    }
+
+    LostTail tail() {
+        return tail;
+    }
+
+    List<String> ranked() {
+        return ranked;
+    }
+
+    void preferLeaders(List<String> order) {
+        ranked = List.copyOf(order);
+    }
+
+    private ElectionView view() {
+        Members members = state.members();
+        Set<String> reachable = members.all();
+        reachable.removeIf(member -> member.equals(node.name()) || !node.links().up(member));
+        return new ElectionView(
+                leader.get(),
+                state.savedTerm(),
+                state.votedFor(),
+                members.voters(),
+                ranked,
+                reachable,
+                engine.get() != null,
+                state.remembersAll());
+    }
+
+    void heardLeader(long committed) {
+        candidacy.heardLeader(System.nanoTime());
+        state.heardLeader(committed);
+    }
+
+    void processGone(String gone) {
+        candidacy.processGone(view(), gone).ifPresent(this::plan);
+    }
+
+    /** Called by one thread at a time, many times in an election timeout. */
+    void tick(long now) {
+        if (state.unsure() && engine.get() != null && tail.regained(now)) {
+            state.regained();
+        }
+        if (state.counts()) {
+            candidacy.tick(view(), now, ThreadLocalRandom.current()).ifPresent(this::hold);
+        }
+    }
+
+    /** Answers a request for a vote or pre-vote; may wait for the disk. */
+    void vote(NodeImpl present, RequestVoteRequest vote, Replies replies) {
+        VoteRequest request = new VoteRequest(
+                PeerNames.node(PeerId.parsePeer(vote.getServerId())), vote.getTerm(), vote.getPreVote());
+        boolean mayVote = state.counts() && (state.remembersAll() || tail.coveredBy(vote));
+        if (!mayVote || candidacy.breaksPromise(view(), request, System.nanoTime())) {
+            replies.sendResponse(RequestVoteResponse.newBuilder()
+                    .setTerm(Math.max(1, state.savedTerm()))
+                    .setGranted(false)
+                    .build());
+            return;
+        }
+        Message answer =
+                request.preVote() ? present.handlePreVoteRequest(vote) : present.handleRequestVoteRequest(vote);
+        if (answer instanceof RequestVoteResponse response) {
+            candidacy.answered(view(), request, response.getGranted(), System.nanoTime(), ThreadLocalRandom.current());
+        }
+        replies.sendResponse(answer);
+    }
+
+    private void hold(PreVote round) {
+        LogId last = state.lastId();
+        if (last == null) {
+            return;
+        }
+        for (String voter : round.asked()) {
+            byte[] question = Rpc.encode(request(voter, round.nextTerm(), last, true));
+            var _ = node.links()
+                    .requestUrgent(voter, Rpc.CHANNEL, question, PRE_VOTE_TIMEOUT)
+                    .thenAccept(answer -> count(round, answer));
+        }
+    }
+
+    /** Anything but a vote response counts as a refusal. */
+    private void count(PreVote round, byte[] answer) {
+        try {
+            if (Rpc.decode(answer) instanceof RequestVoteResponse response) {
+                switch (round.answered(response.getTerm(), response.getGranted())) {
+                    case PreVote.Behind behind -> node.later(0, () -> takeTerm(behind.term()));
+                    case PreVote.Won won -> plan(won.attempt());
+                    case PreVote.Undecided _ -> {}
+                }
+            }
+        } catch (InvalidProtocolBufferException e) {
+            LOG.error("group {}: the answer to a pre-vote cannot be read", state.group(), e);
+        }
+    }
+
+    /** Makes SOFAJRaft take a newer term, with a vote request that it cannot grant: no log is as short as the one named. */
+    private void takeTerm(long term) {
+        NodeImpl present = engine.get();
+        if (present != null && state.savedTerm() < term) {
+            var _ = present.handleRequestVoteRequest(request(node.name(), term, new LogId(-1, -1), false));
+        }
+    }
+
+    private RequestVoteRequest request(String voter, long term, LogId last, boolean preVote) {
+        return RequestVoteRequest.newBuilder()
+                .setGroupId(engine.groupId())
+                .setServerId(PeerNames.peer(node.name()).toString())
+                .setPeerId(PeerNames.peer(voter).toString())
+                .setTerm(term)
+                .setLastLogIndex(last.getIndex())
+                .setLastLogTerm(last.getTerm())
+                .setPreVote(preVote)
+                .build();
+    }
+
+    private void plan(Attempt attempt) {
+        node.later(attempt.delayMillis(), () -> stand(attempt));
+    }
+
+    private void stand(Attempt attempt) {
+        NodeImpl present = engine.get();
+        if (present == null || !candidacy.stands(view(), attempt, System.nanoTime(), ThreadLocalRandom.current())) {
+            return;
+        }
+        LOG.info("group {}: {}, standing for election", state.group(), attempt.reason());
+        node.counters().earlyElections().increment();
+        String self = PeerNames.peer(node.name()).toString();
+        var _ = present.handleTimeoutNowRequest(
+                TimeoutNowRequest.newBuilder()
+                        .setGroupId(engine.groupId())
+                        .setServerId(self)
+                        .setPeerId(self)
+                        .setTerm(attempt.term())
+                        .build(),
+                new RpcRequestClosure(Replies.NOBODY));
+    }
+}

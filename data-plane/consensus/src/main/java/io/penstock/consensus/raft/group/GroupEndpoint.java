@@ -1,0 +1,111 @@
+package io.penstock.consensus.raft.group;
+
+import com.alipay.sofa.jraft.core.NodeImpl;
+import com.alipay.sofa.jraft.error.RaftError;
+import com.alipay.sofa.jraft.rpc.RpcRequestClosure;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
+import com.alipay.sofa.jraft.rpc.RpcRequests.RequestVoteRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowRequest;
+import com.alipay.sofa.jraft.rpc.RpcRequests.TimeoutNowResponse;
+import com.google.protobuf.Message;
+import io.penstock.consensus.link.PeerLinks;
+import io.penstock.consensus.raft.election.Lease;
+import io.penstock.consensus.raft.rpc.Replies;
+import io.penstock.consensus.raft.rpc.TransferProbe;
+import java.io.IOException;
+import java.io.InputStream;
+
+/** The side of a group that its node drives: requests of other nodes, changes of links, and time. Any thread. */
+public final class GroupEndpoint {
+    private final ReplicaState state;
+    private final EngineHandle handle;
+    private final Lease lease;
+    private final Elections elections;
+    private final Replication replication;
+    private final SnapshotTransfer copies;
+    private final ApplyQueue applyQueue;
+
+    GroupEndpoint(
+            ReplicaState state,
+            EngineHandle handle,
+            Lease lease,
+            Elections elections,
+            Replication replication,
+            SnapshotTransfer copies,
+            ApplyQueue applyQueue) {
+        this.state = state;
+        this.handle = handle;
+        this.lease = lease;
+        this.elections = elections;
+        this.replication = replication;
+        this.copies = copies;
+        this.applyQueue = applyQueue;
+    }
+
+    /** Checks whether the leader is missing; one thread at a time. */
+    public void tick(long now) {
+        elections.tick(now);
+    }
+
+    /** May wait for the engine's lock. */
+    public void linkUp(String peer) {
+        replication.linkUp(peer);
+    }
+
+    /** The peer may restart and forget whom it acknowledged, so the lease no longer counts on it. Does not wait. */
+    public void linkDown(String peer) {
+        lease.lost(peer, System.nanoTime());
+    }
+
+    public void processGone(String peer) {
+        elections.processGone(peer);
+    }
+
+    /** Tells a replica that may have lost entries where this log ends. May wait for the engine's lock. */
+    public void tellLogEnd(PeerLinks.Request request) {
+        elections.tail().answer(request);
+    }
+
+    /** A file of the state for another node; the empty name is the manifest. */
+    public InputStream openFile(String file) throws IOException {
+        return copies.serve(file);
+    }
+
+    /** Null while no engine runs. */
+    NodeImpl engine() {
+        return handle.get();
+    }
+
+    void append(NodeImpl engine, AppendEntriesRequest append, Replies replies) {
+        lease.sawTerm(append.getTerm());
+        elections.heardLeader(append.getCommittedIndex());
+        if (append.getEntriesCount() > 0 && applyQueue.full()) {
+            // The leader sends them again after a heartbeat interval.
+            replies.sendError(RaftError.EBUSY, "group " + state.group() + " is behind in applying entries");
+            return;
+        }
+        Replies answers = state.counts() ? replies : replies.learning();
+        answers.sendIfAny(engine.handleAppendEntriesRequest(
+                append, new RpcRequestClosure(answers, AppendEntriesResponse.getDefaultInstance())));
+    }
+
+    void vote(NodeImpl engine, RequestVoteRequest vote, Replies replies) {
+        elections.vote(engine, vote, replies);
+    }
+
+    void timeoutNow(NodeImpl engine, TimeoutNowRequest now, Replies replies) {
+        if (TransferProbe.isQuestion(now)) {
+            replies.sendResponse(refusal(state.savedTerm()));
+        } else if (state.mayStand()) {
+            replies.sendIfAny(engine.handleTimeoutNowRequest(
+                    now, new RpcRequestClosure(replies, TimeoutNowResponse.getDefaultInstance())));
+        } else {
+            replies.sendResponse(refusal(now.getTerm()));
+        }
+    }
+
+    private static Message refusal(long term) {
+        return TimeoutNowResponse.newBuilder().setTerm(term).setSuccess(false).build();
+    }
+}

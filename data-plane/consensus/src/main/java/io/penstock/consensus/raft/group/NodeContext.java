@@ -1,0 +1,84 @@
+package io.penstock.consensus.raft.group;
+
+import com.alipay.sofa.jraft.util.concurrent.FixedThreadsExecutorGroup;
+import io.penstock.consensus.link.PeerLinks;
+import io.penstock.consensus.raft.log.GroupTable;
+import io.penstock.consensus.raft.log.SmallFile;
+import io.penstock.storage.disk.Disk;
+import io.penstock.storage.journal.Journal;
+import java.nio.file.Path;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What the groups of a node share.
+ *
+ * @param name this node's name
+ * @param directory holds the marks and the reserved votes
+ * @param control threads that may wait for locks and disks
+ * @param halt ends the process, for the reason given
+ */
+public record NodeContext(
+        String name,
+        Disk disk,
+        Path directory,
+        GroupTable table,
+        Journal journal,
+        PeerLinks links,
+        ScheduledExecutorService control,
+        FixedThreadsExecutorGroup appends,
+        Timing timing,
+        RaftMemory memory,
+        Counters counters,
+        Consumer<String> halt) {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeContext.class);
+
+    /** The election timeout, its random spread, and the start of this process by {@link System#nanoTime}. */
+    public record Timing(int electionMillis, int spreadMillis, long processStart) {
+        long electionNanos() {
+            return electionMillis * 1_000_000L;
+        }
+    }
+
+    /** Events of all groups, for metrics. */
+    public record Counters(LongAdder earlyElections, LongAdder failures, LongAdder watchdogResets) {
+        public Counters() {
+            this(new LongAdder(), new LongAdder(), new LongAdder());
+        }
+    }
+
+    public SmallFile markFile(GroupTable.Row row) {
+        return new SmallFile(disk, directory.resolve(row.number() + ".mark"));
+    }
+
+    public Path votePath(GroupTable.Row row) {
+        return directory.resolve(row.number() + ".vote");
+    }
+
+    /** Runs a task on a control thread after a delay; drops it when the node is stopping. */
+    public void later(long millis, Runnable task) {
+        try {
+            var _ = control.schedule(() -> runLogged(task), millis, TimeUnit.MILLISECONDS);
+        } catch (RejectedExecutionException e) {
+            LOG.debug("a task is dropped because node {} stops", name);
+        }
+    }
+
+    private static void runLogged(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | AssertionError e) {
+            LOG.error("a task of the Raft engine failed", e);
+        }
+    }
+
+    void groupFailed(String group, String error) {
+        counters.failures().increment();
+        LOG.error("ALARM: group {} failed and begins anew: {}", group, error);
+    }
+}

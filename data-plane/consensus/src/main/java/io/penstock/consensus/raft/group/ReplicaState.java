@@ -1,0 +1,177 @@
+package io.penstock.consensus.raft.group;
+
+import com.alipay.sofa.jraft.Node;
+import com.alipay.sofa.jraft.entity.LogId;
+import com.alipay.sofa.jraft.entity.PeerId;
+import com.alipay.sofa.jraft.entity.RaftOutter.SnapshotMeta;
+import io.penstock.consensus.raft.log.GroupTable;
+import io.penstock.consensus.raft.log.JournalLogStorage;
+import io.penstock.consensus.raft.log.JournalMetaStorage;
+import io.penstock.consensus.raft.log.MarkStorage;
+import io.penstock.consensus.raft.log.RetryingWriter;
+import io.penstock.consensus.raft.log.VoteReserve;
+import io.penstock.consensus.raft.membership.MemberLog;
+import io.penstock.consensus.raft.membership.Members;
+import io.penstock.consensus.raft.membership.PeerNames;
+import io.penstock.storage.journal.JournalGroup;
+import java.io.IOException;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What a replica keeps on disk, which outlives each engine: log, vote, marks and members. It also decides whether the
+ * replica remembers enough to vote. Any thread.
+ */
+final class ReplicaState {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaState.class);
+
+    private final NodeContext node;
+    private final EngineHandle engine;
+    private final JournalGroup log;
+    private final VoteReserve reserve;
+    private final MarkStorage marks;
+    private final MemberLog members;
+    private volatile GroupTable.Row row;
+
+    ReplicaState(
+            NodeContext node, String group, EngineHandle engine, MarkStorage.Copies copies, Runnable membersChanged) {
+        this.node = node;
+        this.engine = engine;
+        this.row = node.table().find(group);
+        this.log = node.journal().group(row.number());
+        this.reserve = new VoteReserve(node.disk(), node.votePath(row));
+        this.marks = new MarkStorage(node.markFile(row), node.name(), copies);
+        marks.load();
+        this.members = new MemberLog(node.name(), Members.of(initialVoters(), null, null), membersChanged);
+        if (marks.last() != null) {
+            members.put(marks.lastIndex(), Members.of(marks.last()));
+        }
+    }
+
+    String group() {
+        return row.name();
+    }
+
+    List<PeerId> initialVoters() {
+        return PeerNames.peers(row.initialVoters());
+    }
+
+    /** The storages for one engine. */
+    GroupServices services(RetryingWriter disk) {
+        return new GroupServices(
+                new JournalLogStorage(log, disk, members), new JournalMetaStorage(log, disk, reserve), marks);
+    }
+
+    JournalGroup log() {
+        return log;
+    }
+
+    MarkStorage marks() {
+        return marks;
+    }
+
+    Members members() {
+        return members.present();
+    }
+
+    /** Whether this replica counts among the voters. */
+    boolean votes() {
+        return members.present().voters().contains(node.name());
+    }
+
+    long savedTerm() {
+        return JournalMetaStorage.term(log, reserve);
+    }
+
+    /** Whom this replica voted for in its present term, empty for nobody. */
+    String votedFor() {
+        return JournalMetaStorage.votedFor(log, reserve);
+    }
+
+    /** The last entry on disk, or what the state begins from; null when the log changes this very moment. */
+    LogId lastId() {
+        SnapshotMeta mark = marks.last();
+        long term = log.lastTerm();
+        long index = log.lastIndex();
+        if (mark != null && mark.getLastIncludedIndex() >= index) {
+            return new LogId(mark.getLastIncludedIndex(), mark.getLastIncludedTerm());
+        }
+        return term == log.lastTerm() ? new LogId(index, term) : null;
+    }
+
+    /** The last index of the engine's log, on disk or on its way there. */
+    long lastIndex() {
+        Node present = engine.get();
+        return present == null ? log.lastIndex() : present.getLastLogIndex();
+    }
+
+    /** A leader was heard: a waiting replica remembers how far it had committed. */
+    void heardLeader(long committed) {
+        GroupTable.Row present = row;
+        if (present.waiting() && present.waitsAbove() < 0 && committed > 0) {
+            save(present.waitingAbove(committed));
+        }
+    }
+
+    /** Whether the log may lack its end, see {@link LostTail}. */
+    boolean unsure() {
+        return row.memory() == GroupTable.Memory.UNSURE;
+    }
+
+    /** The log has all again that it may have lost. */
+    void regained() {
+        save(row.with(GroupTable.Memory.VOTING));
+        LOG.info("group {}: this replica lacks nothing it had not forced, and votes from now on", group());
+    }
+
+    boolean remembersAll() {
+        return row.memory() == GroupTable.Memory.VOTING;
+    }
+
+    /** Whether this replica may stand for election, which is a vote for itself. */
+    boolean mayStand() {
+        return counts() && remembersAll();
+    }
+
+    /**
+     * Whether what is acknowledged here may count towards a majority. A replica without a past was let go and taken in
+     * anew once it is a learner by what was committed after a leader was first heard.
+     */
+    boolean counts() {
+        GroupTable.Row present = row;
+        if (!present.waiting()) {
+            return true;
+        }
+        long above = present.waitsAbove();
+        long learnerAt = Math.max(above, members.learnerAt());
+        boolean anew =
+                above >= 0 && engine.committedIndex() >= learnerAt && (learnerAt > above || members.learnsAt(above));
+        if (!anew) {
+            return false;
+        }
+        save(present.with(GroupTable.Memory.VOTING));
+        LOG.info("group {}: this replica was taken in anew at entry {} and votes from now on", group(), learnerAt);
+        return true;
+    }
+
+    /** Whether a replica is a learner, which it is not before its removal as a voter is committed. */
+    boolean learns(String replica) {
+        return members.present().learners().contains(replica);
+    }
+
+    private synchronized void save(GroupTable.Row next) {
+        node.table().update(next);
+        row = next;
+    }
+
+    /** A copy is in force: what the mark says is true now. */
+    void installed(SnapshotMeta meta) throws IOException {
+        marks.save(meta);
+        members.put(meta.getLastIncludedIndex(), Members.of(meta));
+    }
+
+    void close() {
+        reserve.close();
+    }
+}

@@ -1,0 +1,2 @@
+/** SOFAJRaft's requests and responses over the peer links. */
+package io.penstock.consensus.raft.rpc;

@@ -1,0 +1,26 @@
+package io.penstock.consensus.raft.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class AppendWindowTest {
+    @Test
+    void aboveTheNodesBudgetOnlyTheGroupThatHoldsMuchGetsAShortPipeline() {
+        AtomicLong node = new AtomicLong();
+        AppendWindow heavy = new AppendWindow(node, 8 << 20);
+        AppendWindow light = new AppendWindow(node, 8 << 20);
+        int full = heavy.getMaxReplicatorInflightMsgs();
+
+        heavy.add(8 << 20);
+        assertThat(heavy.getMaxReplicatorInflightMsgs()).isEqualTo(full);
+        light.add(1000);
+        assertThat(heavy.getMaxReplicatorInflightMsgs())
+                .isEqualTo(AppendWindow.SHORT_PIPELINE)
+                .isLessThan(full);
+        assertThat(light.getMaxReplicatorInflightMsgs()).isEqualTo(full);
+        heavy.add(-1000);
+        assertThat(heavy.getMaxReplicatorInflightMsgs()).isEqualTo(full);
+    }
+}
