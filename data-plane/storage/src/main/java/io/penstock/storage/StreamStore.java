@@ -4,6 +4,7 @@ import io.penstock.protocol.SubjectFilter;
 import java.io.IOException;
 import java.util.function.BiPredicate;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 
 /**
  * The messages of one stream, in files or in memory, with their indexes by sequence, time and subject.
@@ -221,7 +222,10 @@ public interface StreamStore extends AutoCloseable {
     /** Index of the last log entry contained in the durable checkpoint the store was opened from or has written since. */
     long checkpointIndex();
 
-    /** What {@link #beginCheckpoint} was given for the checkpoint the store was opened from; empty for a new store. */
+    /**
+     * The attachment of the last durable checkpoint; empty for a new store. A file store keeps it only until the first
+     * call and reads it from the disk after that.
+     */
     byte[] checkpointAttachment();
 
     /**
@@ -232,6 +236,11 @@ public interface StreamStore extends AutoCloseable {
      * @param attachment the state machine's own state (configuration, consumers, dedupe window), kept with the files
      */
     Checkpoint beginCheckpoint(long appliedIndex, byte[] attachment);
+
+    /** The same, with an attachment that a file store asks for once, on the thread that writes the checkpoint. */
+    default Checkpoint beginCheckpoint(long appliedIndex, Supplier<byte[]> attachment) {
+        return beginCheckpoint(appliedIndex, attachment.get());
+    }
 
     /**
      * The messages held now, to be read by another thread while the store goes on. What is removed meanwhile takes its

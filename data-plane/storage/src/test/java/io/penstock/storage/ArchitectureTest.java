@@ -40,9 +40,9 @@ class ArchitectureTest {
                 .whereLayer("block")
                 .mayOnlyBeAccessedByLayers("store", "file")
                 .whereLayer("segment")
-                .mayOnlyBeAccessedByLayers("store", "file")
+                .mayOnlyBeAccessedByLayers("store", "file", "subject")
                 .whereLayer("subject")
-                .mayOnlyBeAccessedByLayers("store", "file", "block", "segment")
+                .mayOnlyBeAccessedByLayers("store", "file", "block")
                 .check(CLASSES);
     }
 

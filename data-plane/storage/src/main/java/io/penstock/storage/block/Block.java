@@ -1,7 +1,6 @@
 package io.penstock.storage.block;
 
 import io.penstock.storage.StoredMessage;
-import io.penstock.storage.subject.Subject;
 import java.util.Arrays;
 
 /**
@@ -9,19 +8,10 @@ import java.util.Arrays;
  * until the whole block goes or is compacted. Owned by the store's loop.
  */
 public abstract class Block {
-    private static final int FIRST_CAPACITY = 16;
-
     /** The sequences of one block span less than this. */
     public static final long MAX_SPAN = 1L << 30;
 
     public final long base;
-
-    /** Distance of each record's sequence from base; null while each is its ordinal. */
-    public int[] deltas;
-
-    /** Subject of each record, null for one whose record is damaged. The array is null when it is not in memory. */
-    public Subject[] subjects;
-
     public int count;
     public long last;
     public int live;
@@ -32,17 +22,16 @@ public abstract class Block {
     /** One bit for each deleted record, by ordinal; null when there is none. */
     public long[] deleted;
 
-    /** Whether a checkpoint on its way reads the bitmap, so that it is copied before it changes. */
-    public boolean deletedShared;
+    /** Whether another thread reads the bitmap, so that it is copied before it changes. */
+    private boolean deletedShared;
 
-    public Block(long base) {
+    /** What the {@link BlockList} counts for this block; -1 while it is in none. */
+    long countedBytes = -1;
+
+    protected Block(long base) {
         this.base = base;
         this.last = base - 1;
-        this.subjects = new Subject[FIRST_CAPACITY];
     }
-
-    /** Makes subjects and sequences available when they were dropped from memory. */
-    public void require() {}
 
     public abstract long sizeAt(int ordinal);
 
@@ -50,34 +39,51 @@ public abstract class Block {
 
     public abstract StoredMessage messageAt(int ordinal);
 
+    /** The record's subject; null when both index and record are damaged. */
+    public abstract String subjectAt(int ordinal);
+
+    public abstract boolean hasSubject(int ordinal, String name);
+
+    /** A number that only records of this subject have while {@link #numbering} stays the same; -1 for none. */
+    public int subjectNumber(int ordinal) {
+        return -1;
+    }
+
+    /** Differs between any two blocks that number their subjects. */
+    public long numbering() {
+        return 0;
+    }
+
+    /** The distance of a record's sequence from base; asked only when there are gaps. */
+    protected abstract int deltaAt(int ordinal);
+
+    /** The first record whose delta is not below this one; asked only when there are gaps. */
+    protected abstract int ceilingOf(int delta);
+
     /** Overwrites the record's bytes. */
     public abstract void erase(int ordinal);
 
-    /** Called once the record is marked. */
-    public void onDeleted(int ordinal) {}
+    /** The block's heap, without its bitmap. */
+    protected abstract long ownBytes();
 
-    /** Notes a record's place; the subclass has kept its content. */
-    public final void add(long sequence, long timestampNanos, Subject subject, long size) {
-        if (count == subjects.length) {
-            subjects = Arrays.copyOf(subjects, count * 2);
-        }
-        if (deltas == null && sequence - base != count) {
-            deltas = new int[Math.max(FIRST_CAPACITY, subjects.length)];
-            for (int i = 0; i < count; i++) {
-                deltas[i] = i;
-            }
-        }
-        if (deltas != null) {
-            if (count == deltas.length) {
-                deltas = Arrays.copyOf(deltas, count * 2);
-            }
-            deltas[count] = (int) (sequence - base);
-        }
+    /** Called once a record is marked. A block may drop its deleted records here, which changes the ordinals. */
+    protected void onDeleted() {}
+
+    final long memoryBytes() {
+        return ownBytes() + (deleted == null ? 0 : 16 + 8L * deleted.length);
+    }
+
+    /** Whether the block is still a part of its store. */
+    public final boolean inStore() {
+        return countedBytes >= 0;
+    }
+
+    /** Counts a record; the subclass has kept its content. */
+    public final void add(long sequence, long timestampNanos, long size) {
         if (deleted != null && count >>> 6 >= deleted.length) {
             deleted = Arrays.copyOf(deleted, deleted.length * 2);
             deletedShared = false;
         }
-        subjects[count] = subject;
         if (count == 0) {
             firstTimestamp = timestampNanos;
         }
@@ -88,8 +94,12 @@ public abstract class Block {
         liveBytes += size;
     }
 
+    private boolean hasGaps() {
+        return last - base + 1 != count;
+    }
+
     public final long sequenceAt(int ordinal) {
-        return deltas == null ? base + ordinal : base + deltas[ordinal];
+        return base + (hasGaps() ? deltaAt(ordinal) : ordinal);
     }
 
     /** The ordinal of the first record at or behind {@code sequence}; count when there is none. */
@@ -100,12 +110,13 @@ public abstract class Block {
         if (sequence > last) {
             return count;
         }
-        require();
-        if (deltas == null) {
-            return (int) (sequence - base);
-        }
-        int at = Arrays.binarySearch(deltas, 0, count, (int) (sequence - base));
-        return at >= 0 ? at : -at - 1;
+        int delta = (int) (sequence - base);
+        return hasGaps() ? ceilingOf(delta) : delta;
+    }
+
+    /** The ordinal behind the last record at or before {@code sequence}. */
+    final int end(long sequence) {
+        return sequence >= last ? count : ceiling(sequence + 1);
     }
 
     /** The ordinal of the live record at {@code sequence}, -1 when it is not held. */
@@ -168,6 +179,12 @@ public abstract class Block {
         return ordinal - dead;
     }
 
+    /** The bitmap as it is now, for another thread; null when nothing is deleted. */
+    public final long[] shareDeleted() {
+        deletedShared = true;
+        return deleted;
+    }
+
     public final void markDeleted(int ordinal, long size) {
         if (deleted == null) {
             deleted = new long[(count + 63) >>> 6];
@@ -179,6 +196,6 @@ public abstract class Block {
         deleted[ordinal >>> 6] |= 1L << ordinal;
         live--;
         liveBytes -= size;
-        onDeleted(ordinal);
+        onDeleted();
     }
 }

@@ -7,7 +7,7 @@ import io.penstock.storage.StreamStore;
 import io.penstock.storage.SubjectState;
 import io.penstock.storage.subject.Subject;
 import io.penstock.storage.subject.SubjectIndex;
-import java.util.ArrayList;
+import io.penstock.storage.subject.SubjectLevels;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.LongPredicate;
@@ -16,17 +16,17 @@ import java.util.function.LongPredicate;
  * What file and memory stores have in common: blocks of records in order, the subjects, the sums. Owned by the loop.
  */
 public abstract class BlockStore implements StreamStore {
-    public final List<Block> blocks = new ArrayList<>();
-    public final SubjectIndex subjects;
+    /** Heap of an empty store, roughly. */
+    private static final int OBJECT_BYTES = 1024;
 
-    @SuppressWarnings("this-escape") // The search only keeps the reference.
-    public final SequenceSearch search = new SequenceSearch(this);
-
-    public long messages;
-    public long bytes;
-    public long first = 1;
-    public long last;
-    public long lastTimestamp;
+    public final BlockList blocks = new BlockList();
+    protected final SubjectIndex subjects;
+    private final SequenceSearch search;
+    protected long messages;
+    protected long bytes;
+    protected long first = 1;
+    protected long last;
+    protected long lastTimestamp;
 
     /** Time of the message at firstTimestampOf, to spare reading it again. */
     private long firstTimestamp;
@@ -34,8 +34,10 @@ public abstract class BlockStore implements StreamStore {
     private long firstTimestampOf;
     private boolean changed;
 
-    public BlockStore(int listedMessages) {
-        this.subjects = new SubjectIndex(listedMessages);
+    /** @param levels null when all subjects stay in memory */
+    protected BlockStore(int listedMessages, SubjectLevels levels) {
+        this.subjects = new SubjectIndex(listedMessages, blocks::addAllTo, levels);
+        this.search = new SequenceSearch(blocks, subjects);
     }
 
     /** The block that takes the next record of this size, a new one at the end of {@link #blocks} if need be. */
@@ -46,7 +48,7 @@ public abstract class BlockStore implements StreamStore {
             Block block,
             long sequence,
             long timestampNanos,
-            Subject subject,
+            String subject,
             byte[] source,
             int headersOffset,
             int headersLength,
@@ -72,28 +74,21 @@ public abstract class BlockStore implements StreamStore {
         if (sequence <= last) {
             throw new IllegalArgumentException("sequence " + sequence + " is not above the last, " + last);
         }
+        Subject entry = subjects.entry(subject);
         Block block = blockFor(sequence, subject.length(), headersLength + payloadLength);
-        Subject entry = subjects.getOrAdd(subject);
-        try {
-            keep(
-                    block,
-                    sequence,
-                    timestampNanos,
-                    entry,
-                    source,
-                    headersOffset,
-                    headersLength,
-                    payloadOffset,
-                    payloadLength);
-        } catch (RuntimeException e) {
-            if (entry.messages == 0) {
-                subjects.remove(entry);
-            }
-            throw e;
-        }
+        keep(
+                block,
+                sequence,
+                timestampNanos,
+                subject,
+                source,
+                headersOffset,
+                headersLength,
+                payloadOffset,
+                payloadLength);
         long size = sizeOf(subject.length(), headersLength, payloadLength);
-        block.add(sequence, timestampNanos, entry, size);
-        entry.add(sequence);
+        block.add(sequence, timestampNanos, size);
+        subjects.add(entry, sequence);
         if (messages == 0) {
             first = sequence;
         }
@@ -133,7 +128,7 @@ public abstract class BlockStore implements StreamStore {
             return 0;
         }
         if (firstTimestampOf != first) {
-            Block block = blocks.get(search.blockAt(first));
+            Block block = blocks.get(blocks.placeOf(first));
             int ordinal = block.liveOrdinal(first);
             firstTimestamp = ordinal == 0 ? block.firstTimestamp : block.timestampAt(ordinal);
             firstTimestampOf = first;
@@ -146,7 +141,7 @@ public abstract class BlockStore implements StreamStore {
         if (sequence < first || sequence > last || messages == 0) {
             return null;
         }
-        int at = search.blockAt(sequence);
+        int at = blocks.placeOf(sequence);
         return at < 0 ? null : blocks.get(at);
     }
 
@@ -164,9 +159,8 @@ public abstract class BlockStore implements StreamStore {
         if (ordinal < 0) {
             return null;
         }
-        block.require();
-        Subject subject = block.subjects[ordinal];
-        return subject == null ? "" : subject.name;
+        String subject = block.subjectAt(ordinal);
+        return subject == null ? "" : subject;
     }
 
     @Override
@@ -177,49 +171,60 @@ public abstract class BlockStore implements StreamStore {
     }
 
     @Override
+    public long memoryBytes() {
+        return OBJECT_BYTES + blocks.memoryBytes() + subjects.memoryBytes() + search.memoryBytes();
+    }
+
+    /** Whether a range lies outside the messages held. */
+    private boolean misses(long from, long to) {
+        return messages == 0 || Math.max(from, first) > Math.min(to, last);
+    }
+
+    @Override
     public StoredMessage next(SubjectFilter filter, long fromSequence) {
-        long sequence = search.next(filter, fromSequence);
+        long sequence = nextSequence(filter, fromSequence);
         return sequence == 0 ? null : load(sequence);
     }
 
     @Override
-    public long nextSequence(SubjectFilter filter, long fromSequence, long toSequence) {
-        long found = search.next(filter, fromSequence);
-        return found > toSequence ? 0 : found;
+    public long nextSequence(SubjectFilter filter, long from, long to) {
+        return misses(from, to) ? 0 : search.next(filter, Math.max(from, first), Math.min(to, last));
+    }
+
+    @Override
+    public long lastSequence(SubjectFilter filter, long from, long to) {
+        return misses(from, to) ? 0 : search.last(filter, Math.max(from, first), Math.min(to, last));
     }
 
     @Override
     public long sliceEnd(long fromSequence, int count) {
-        long end = fromSequence - 1;
-        for (int i = 0; i < count; i++) {
-            end = search.nextLive(end + 1);
-            if (end == 0) {
-                return last;
-            }
+        if (count < 1) {
+            throw new IllegalArgumentException("a slice holds at least one message, not " + count);
         }
-        return end;
+        long end = blocks.nthLive(fromSequence, count);
+        return end == 0 ? last : end;
     }
 
     @Override
-    public long memoryBytes() {
-        return 1024 + subjects.size() * 250L;
-    }
-
-    @Override
-    public long lastSequence(SubjectFilter filter, long fromSequence, long toSequence) {
-        long found = search.last(filter, toSequence);
-        return found < fromSequence ? 0 : found;
+    public boolean isLastOfSubject(long sequence) {
+        Block block = blockOf(sequence);
+        int ordinal = block == null ? -1 : block.liveOrdinal(sequence);
+        return ordinal >= 0 && search.isLastOfSubject(block, ordinal);
     }
 
     @Override
     public SubjectState subject(String name) {
         Subject subject = subjects.get(name);
-        return subject == null ? null : stateOf(subject);
-    }
-
-    private SubjectState stateOf(Subject subject) {
-        search.resolveFirst(subject);
-        return new SubjectState(subject.messages, subject.first, subject.last);
+        if (subject != null && subject.firstStale()) {
+            long found = search.nextOf(subject, subject.first() + 1, subject.last());
+            if (found == 0) {
+                // The scan met damage that hides the subject's messages.
+                subjects.invalidate();
+                return subject(name);
+            }
+            subjects.resolveFirst(subject, found);
+        }
+        return subject == null ? null : new SubjectState(subject.messages(), subject.first(), subject.last());
     }
 
     @Override
@@ -229,13 +234,18 @@ public abstract class BlockStore implements StreamStore {
             String after,
             int mostScanned,
             BiPredicate<String, SubjectState> visitor) {
-        return subjects.page(
-                filter, prefix, after, mostScanned, subject -> visitor.test(subject.name, stateOf(subject)));
+        long most = mostScanned == Integer.MAX_VALUE ? Long.MAX_VALUE : mostScanned;
+        return subjects.page(filter, prefix, after, most, subject -> {
+            SubjectState state = subject.firstStale()
+                    ? subject(subject.name())
+                    : new SubjectState(subject.messages(), subject.first(), subject.last());
+            return state == null || visitor.test(subject.name(), state);
+        });
     }
 
     @Override
     public void lastPerSubject(SubjectFilter filter, long upToSequence, LongPredicate visitor) {
-        for (long sequence : search.lastPerSubject(filter, upToSequence)) {
+        for (long sequence : search.lastPerSubject(filter, Math.min(upToSequence, last))) {
             if (!visitor.test(sequence)) {
                 return;
             }
@@ -243,68 +253,63 @@ public abstract class BlockStore implements StreamStore {
     }
 
     @Override
-    public long pending(SubjectFilter filter, long fromSequence, long toSequence, boolean lastPerSubject) {
-        long beyond = toSequence >= last ? 0 : search.pending(filter, toSequence + 1, lastPerSubject);
-        return Math.max(0, search.pending(filter, fromSequence, lastPerSubject) - beyond);
+    public long pending(SubjectFilter filter, long from, long to, boolean lastPerSubject) {
+        if (filter.isAll() && from <= first && to >= last) {
+            return lastPerSubject ? subjects.size() : messages;
+        }
+        return misses(from, to) ? 0 : search.count(filter, Math.max(from, first), Math.min(to, last), lastPerSubject);
     }
 
     @Override
     public long sequenceAt(long timestampNanos) {
-        return search.atTime(timestampNanos);
+        long found = blocks.atTime(timestampNanos);
+        return found == 0 ? last + 1 : found;
     }
 
     @Override
-    public void deleted(long fromSequence, long toSequence, LongPredicate visitor) {
-        search.deleted(sequence -> sequence < fromSequence || (sequence <= toSequence && visitor.test(sequence)));
+    public void deleted(long from, long to, LongPredicate visitor) {
+        if (!misses(from, to)) {
+            blocks.missing(Math.max(from, first), Math.min(to, last), visitor);
+        }
     }
 
     @Override
     public boolean remove(long sequence, boolean erase) {
-        if (messages == 0 || sequence < first || sequence > last) {
-            return false;
-        }
-        int at = search.blockAt(sequence);
-        if (at < 0) {
-            return false;
-        }
-        Block block = blocks.get(at);
-        int ordinal = block.liveOrdinal(sequence);
+        int at = misses(sequence, sequence) ? -1 : blocks.placeOf(sequence);
+        Block block = at < 0 ? null : blocks.get(at);
+        int ordinal = block == null ? -1 : block.liveOrdinal(sequence);
         if (ordinal < 0) {
             return false;
         }
+        // Whatever may read a file comes first, so that a failure changes nothing.
+        long size = block.sizeAt(ordinal);
+        long newFirst = sequence != first ? first : messages == 1 ? last + 1 : blocks.nextLive(sequence + 1);
+        Subject subject = subjectAt(block, ordinal);
+        long previous =
+                subject != null && subject.needsPrevious(sequence) ? search.lastOf(subject, 0, sequence - 1) : 0;
         if (erase) {
             block.erase(ordinal);
         }
-        long size = block.sizeAt(ordinal);
-        Subject subject = block.subjects[ordinal];
         block.markDeleted(ordinal, size);
         messages--;
         bytes -= size;
+        first = newFirst;
         changed = true;
         if (subject != null) {
-            takeFromSubject(subject, sequence);
-        }
-        if (sequence == first) {
-            first = messages == 0 ? last + 1 : search.nextLive(sequence + 1);
+            subjects.remove(subject, sequence, previous);
         }
         if (block.live == 0 && !takesMore(block)) {
-            blocks.remove(at);
-            dropped(block);
+            dropped(blocks.remove(at));
+        } else {
+            blocks.recount(block);
         }
         return true;
     }
 
-    private void takeFromSubject(Subject subject, long sequence) {
-        boolean lastUnknown = subject.remove(sequence);
-        if (subject.messages == 0) {
-            subjects.remove(subject);
-        } else if (lastUnknown) {
-            subject.last = search.lastOf(subject, sequence - 1);
-            if (subject.messages == 1) {
-                subject.first = subject.last;
-                subject.firstStale = false;
-            }
-        }
+    private Subject subjectAt(Block block, int ordinal) {
+        String recent = subjects.recentName();
+        String name = recent != null && block.hasSubject(ordinal, recent) ? recent : block.subjectAt(ordinal);
+        return name == null ? null : subjects.get(name);
     }
 
     @Override
@@ -316,12 +321,14 @@ public abstract class BlockStore implements StreamStore {
         if (filter.isAll() && keep == 0 && upTo == last) {
             return removeAll();
         }
-        long most = keep == 0 ? Long.MAX_VALUE : search.pending(filter, 0, false) - keep;
-        if (most <= 0) {
-            return 0;
-        }
+        long most = keep == 0 ? Long.MAX_VALUE : pending(filter, 0, false) - keep;
         long removed = 0;
-        for (long sequence : search.matching(filter, upTo, most)) {
+        long sequence = 0;
+        while (removed < most) {
+            sequence = nextSequence(filter, sequence + 1, upTo);
+            if (sequence == 0) {
+                break;
+            }
             remove(sequence, false);
             removed++;
         }

@@ -3,247 +3,215 @@ package io.penstock.storage.block;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.storage.codec.LongList;
 import io.penstock.storage.subject.Subject;
+import io.penstock.storage.subject.SubjectIndex;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.LongPredicate;
 
-/** Finds sequences in the blocks of a store: by subject, by time, by gaps. Changes nothing but stale firsts. */
-public final class SequenceSearch {
-    /** Records looked at one by one before the subjects are asked how far there is nothing. */
+/**
+ * Finds and counts messages by subject, from the subject index where that is cheaper than a scan of the blocks. Ranges
+ * include both ends and lie within the stream.
+ */
+final class SequenceSearch {
+    /** Messages scanned before the subjects are asked how far there is nothing. */
     private static final int CLOSE = 256;
+
+    /** Index entries read at most to shorten a scan. */
+    private static final int ENTRIES_ASKED = 1024;
 
     /** Matching subjects asked at most. */
     private static final int SUBJECTS_ASKED = 64;
 
-    private final BlockStore store;
+    /** Messages that a scan passes in the time that one index entry takes, roughly. */
+    private static final int MESSAGES_PER_ENTRY = 8;
 
-    SequenceSearch(BlockStore store) {
-        this.store = store;
+    private final BlockList blocks;
+    private final SubjectIndex subjects;
+    private final SubjectMatcher matcher = new SubjectMatcher();
+
+    SequenceSearch(BlockList blocks, SubjectIndex subjects) {
+        this.blocks = blocks;
+        this.subjects = subjects;
     }
 
-    private List<Block> blocks() {
-        return store.blocks;
+    long memoryBytes() {
+        return matcher.memoryBytes();
     }
 
-    /** Place of the last block that begins at or before {@code sequence}, -1 when there is none. */
-    int blockAt(long sequence) {
-        int low = 0;
-        int high = blocks().size() - 1;
-        while (low <= high) {
-            int middle = (low + high) >>> 1;
-            if (blocks().get(middle).base <= sequence) {
-                low = middle + 1;
-            } else {
-                high = middle - 1;
-            }
-        }
-        return high;
+    /** The one subject that a filter names; null for other filters. */
+    private static String literal(SubjectFilter filter) {
+        return filter.isLiteral() && filter.patterns().size() == 1
+                ? filter.patterns().getFirst()
+                : null;
     }
 
-    /** The first sequence held at or behind this one; 0 when there is none. */
-    public long nextLive(long from) {
-        for (int at = Math.max(0, blockAt(from)); at < blocks().size(); at++) {
-            Block block = blocks().get(at);
-            if (block.live == 0 || block.last < from) {
-                continue;
-            }
-            int ordinal = block.ceiling(from);
-            ordinal = block.nextLive(ordinal);
-            if (ordinal < block.count) {
-                block.require();
-                return block.sequenceAt(ordinal);
-            }
-        }
-        return 0;
-    }
-
-    private long previousLive(long upTo) {
-        for (int at = blockAt(upTo); at >= 0; at--) {
-            Block block = blocks().get(at);
-            if (block.live == 0) {
-                continue;
-            }
-            int ordinal = block.previousLive(floor(block, upTo));
-            if (ordinal >= 0) {
-                block.require();
-                return block.sequenceAt(ordinal);
-            }
-        }
-        return 0;
-    }
-
-    private static int floor(Block block, long sequence) {
-        return sequence >= block.last ? block.count - 1 : block.ceiling(sequence + 1) - 1;
-    }
-
-    long next(SubjectFilter filter, long fromSequence) {
-        long from = Math.max(fromSequence, store.first);
-        if (store.messages == 0 || from > store.last) {
-            return 0;
-        }
+    long next(SubjectFilter filter, long from, long to) {
         if (filter.isAll()) {
-            return nextLive(from);
+            long found = blocks.nextLive(from);
+            return found > to ? 0 : found;
         }
-        SubjectMatcher matcher = new SubjectMatcher(filter);
-        if (matcher.literal != null) {
-            Subject subject = store.subjects.get(matcher.literal);
-            return subject == null ? 0 : nextOf(subject, from);
+        String name = literal(filter);
+        if (name != null) {
+            Subject subject = subjects.get(name);
+            return subject == null ? 0 : nextOf(subject, from, to);
         }
-        long close = scanForward(matcher, from, store.last, CLOSE);
-        if (close != 0) {
-            return Math.max(0, close);
-        }
-        return nextFar(matcher, filter, from);
+        long close = Math.min(to, from + CLOSE - 1);
+        long found = scanForward(matcher.of(filter), from, close);
+        return found != 0 || close == to ? found : nextFar(filter, close + 1, to);
     }
 
-    private long nextFar(SubjectMatcher matcher, SubjectFilter filter, long from) {
-        long[] bounds = {Long.MAX_VALUE, 0, 0};
-        boolean all = store.subjects.visit(filter, subject -> {
-            if (subject.last >= from) {
-                long next = subject.listed() ? subject.listedFrom(from) : Math.max(from, subject.first);
-                bounds[0] = Math.min(bounds[0], next);
-                bounds[1] = Math.max(bounds[1], subject.last);
+    private long nextFar(SubjectFilter filter, long from, long to) {
+        List<Subject> few = fewMatching(filter, to - from);
+        if (few == null) {
+            return scanForward(matcher.of(filter), from, to);
+        }
+        long start = Long.MAX_VALUE;
+        long end = 0;
+        for (Subject subject : few) {
+            if (subject.last() >= from) {
+                start = Math.min(start, earliest(subject, from));
+                end = Math.max(end, subject.last());
             }
-            return ++bounds[2] < SUBJECTS_ASKED;
-        });
-        if (!all) {
-            return Math.max(0, scanForward(matcher, from, store.last, Long.MAX_VALUE));
         }
-        return bounds[1] == 0 ? 0 : Math.max(0, scanForward(matcher, bounds[0], bounds[1], Long.MAX_VALUE));
+        return start > to ? 0 : scanForward(matcher.of(filter), start, Math.min(end, to));
     }
 
-    private long nextOf(Subject subject, long from) {
-        if (subject.last < from) {
-            return 0;
-        }
+    /** No message of the subject lies between {@code from} and the answer; its last is not before {@code from}. */
+    private static long earliest(Subject subject, long from) {
         if (subject.listed()) {
             return subject.listedFrom(from);
         }
-        if (subject.last == from || subject.messages == 1) {
-            return subject.last;
+        int range = 0;
+        while (subject.rangeEnd(range) < from) {
+            range++;
         }
-        if (from <= subject.first) {
-            resolveFirst(subject);
-            return subject.first;
-        }
-        return scanForward(new SubjectMatcher(subject), from, subject.last, Long.MAX_VALUE);
+        return Math.max(from, subject.rangeStart(range));
     }
 
-    /** Looks for the true first message of a subject whose known first is gone. */
-    void resolveFirst(Subject subject) {
-        if (subject.firstStale) {
-            subject.first = scanForward(new SubjectMatcher(subject), subject.first + 1, subject.last, Long.MAX_VALUE);
-            subject.firstStale = false;
+    /** All subjects that match; null when they are many, or a scan of so many sequences is cheaper than to find them. */
+    private List<Subject> fewMatching(SubjectFilter filter, long sequences) {
+        List<Subject> found = new ArrayList<>();
+        long entries = Math.clamp(sequences / MESSAGES_PER_ENTRY, SUBJECTS_ASKED, ENTRIES_ASKED);
+        String rest = subjects.page(
+                filter,
+                "",
+                null,
+                filter.isLiteral() ? Long.MAX_VALUE : entries,
+                subject -> found.add(subject) && (filter.isLiteral() || found.size() < SUBJECTS_ASKED));
+        return rest == null ? found : null;
+    }
+
+    /** The subject's first message in a range, 0 when there is none. */
+    long nextOf(Subject subject, long from, long to) {
+        if (subject.listed()) {
+            long found = subject.listedFrom(from);
+            return found > to ? 0 : found;
         }
-    }
-
-    /** The last message of the subject at or before a sequence; there must be one. */
-    long lastOf(Subject subject, long upTo) {
-        return scanBackward(new SubjectMatcher(subject), upTo, subject.first);
-    }
-
-    /**
-     * The first match in [from, upTo]; -1 when there is none, 0 when {@code most} records were looked at without finding
-     * one.
-     */
-    private long scanForward(SubjectMatcher matcher, long from, long upTo, long most) {
-        long left = most;
-        for (int at = Math.max(0, blockAt(from)); at < blocks().size(); at++) {
-            Block block = blocks().get(at);
-            if (block.live == 0 || block.last < from) {
-                continue;
-            }
-            if (block.base > upTo) {
-                return -1;
-            }
-            block.require();
-            Subject[] subjects = block.subjects;
-            for (int i = block.nextLive(block.ceiling(from)); i < block.count; i = block.nextLive(i + 1)) {
-                if (matcher.matches(subjects[i])) {
-                    long found = block.sequenceAt(i);
-                    return found > upTo ? -1 : found;
-                }
-                if (--left == 0) {
-                    return 0;
-                }
+        for (int range = 0; range < subject.ranges(); range++) {
+            long start = Math.max(from, subject.rangeStart(range));
+            long found = scanForward(matcher.of(subject.name()), start, Math.min(to, subject.rangeEnd(range)));
+            if (found != 0) {
+                return found;
             }
         }
-        return -1;
+        return 0;
     }
 
-    /** The last match in [downTo, upTo], 0 when there is none. */
-    private long scanBackward(SubjectMatcher matcher, long upTo, long downTo) {
-        for (int at = blockAt(upTo); at >= 0; at--) {
-            Block block = blocks().get(at);
-            if (block.live == 0) {
-                continue;
+    /** The subject's last message in a range, 0 when there is none. */
+    long lastOf(Subject subject, long from, long to) {
+        if (subject.last() <= to || subject.listed()) {
+            long found = subject.last() <= to ? subject.last() : subject.listedUpTo(to);
+            return found < from ? 0 : found;
+        }
+        for (int range = subject.ranges() - 1; range >= 0; range--) {
+            long start = Math.max(from, subject.rangeStart(range));
+            long found = scanBackward(matcher.of(subject.name()), start, Math.min(to, subject.rangeEnd(range)));
+            if (found != 0) {
+                return found;
             }
-            if (block.last < downTo) {
-                return 0;
-            }
-            block.require();
-            for (int i = block.previousLive(floor(block, upTo)); i >= 0; i = block.previousLive(i - 1)) {
-                if (matcher.matches(block.subjects[i])) {
-                    long found = block.sequenceAt(i);
-                    return found < downTo ? 0 : found;
+        }
+        return 0;
+    }
+
+    private long scanForward(SubjectMatcher wanted, long from, long to) {
+        if (from > to) {
+            return 0;
+        }
+        for (int at = blocks.placeFrom(from); at < blocks.size() && blocks.get(at).base <= to; at++) {
+            Block block = blocks.get(at);
+            int end = block.end(to);
+            for (int i = block.nextLive(block.ceiling(from)); i < end; i = block.nextLive(i + 1)) {
+                if (wanted.matches(block, i)) {
+                    return block.sequenceAt(i);
                 }
             }
         }
         return 0;
     }
 
-    long last(SubjectFilter filter, long upToSequence) {
-        long upTo = Math.min(upToSequence, store.last);
-        if (store.messages == 0 || upTo < store.first) {
+    private long scanBackward(SubjectMatcher wanted, long from, long to) {
+        if (from > to) {
             return 0;
         }
-        if (filter.isAll()) {
-            return previousLive(upTo);
-        }
-        // The best of the subjects that end before the bound; the least first of those that reach beyond it.
-        long[] bounds = {0, Long.MAX_VALUE, 0};
-        boolean all = store.subjects.visit(filter, subject -> {
-            if (subject.last <= upTo) {
-                bounds[0] = Math.max(bounds[0], subject.last);
-            } else if (subject.listed()) {
-                bounds[0] = Math.max(bounds[0], subject.listedUpTo(upTo));
-            } else {
-                bounds[1] = Math.min(bounds[1], subject.first);
+        for (int at = blocks.placeOf(to); at >= 0 && blocks.get(at).last >= from; at--) {
+            Block block = blocks.get(at);
+            int start = block.ceiling(from);
+            for (int i = block.previousLive(block.end(to) - 1); i >= start; i = block.previousLive(i - 1)) {
+                if (wanted.matches(block, i)) {
+                    return block.sequenceAt(i);
+                }
             }
-            return filter.isLiteral() || ++bounds[2] < SUBJECTS_ASKED;
-        });
-        if (!all) {
-            return scanBackward(new SubjectMatcher(filter), upTo, store.first);
         }
-        if (bounds[1] > upTo) {
-            return bounds[0];
-        }
-        return Math.max(bounds[0], scanBackward(new SubjectMatcher(filter), upTo, Math.max(bounds[0], bounds[1])));
+        return 0;
     }
 
-    long[] lastPerSubject(SubjectFilter filter, long upToSequence) {
+    long last(SubjectFilter filter, long from, long to) {
+        if (filter.isAll()) {
+            long found = blocks.previousLive(to);
+            return found < from ? 0 : found;
+        }
+        String name = literal(filter);
+        if (name != null) {
+            Subject subject = subjects.get(name);
+            return subject == null ? 0 : lastOf(subject, from, to);
+        }
+        List<Subject> few = fewMatching(filter, to - from);
+        if (few == null) {
+            return scanBackward(matcher.of(filter), from, to);
+        }
+        long best = 0;
+        long scanFrom = Long.MAX_VALUE;
+        for (Subject subject : few) {
+            if (subject.last() <= to || subject.listed()) {
+                best = Math.max(best, lastOf(subject, from, to));
+            } else {
+                scanFrom = Math.min(scanFrom, Math.max(from, subject.first()));
+            }
+        }
+        return Math.max(best, scanBackward(matcher.of(filter), Math.max(best, scanFrom), to));
+    }
+
+    long[] lastPerSubject(SubjectFilter filter, long upTo) {
         LongList found = new LongList();
-        Set<Subject> beyond = new HashSet<>();
-        store.subjects.visit(filter, subject -> {
-            if (subject.last <= upToSequence) {
-                found.add(subject.last);
-            } else if (subject.listed()) {
-                long last = subject.listedUpTo(upToSequence);
+        Set<String> beyond = new HashSet<>();
+        subjects.page(filter, "", null, Long.MAX_VALUE, subject -> {
+            if (subject.last() <= upTo || subject.listed()) {
+                long last = lastOf(subject, 0, upTo);
                 if (last > 0) {
                     found.add(last);
                 }
-            } else if (subject.first <= upToSequence) {
-                beyond.add(subject);
+            } else if (subject.first() <= upTo) {
+                beyond.add(subject.name());
             }
             return true;
         });
-        for (int at = blockAt(upToSequence); at >= 0 && !beyond.isEmpty(); at--) {
-            Block block = blocks().get(at);
-            block.require();
-            int from = block.previousLive(floor(block, upToSequence));
-            for (int i = from; i >= 0 && !beyond.isEmpty(); i = block.previousLive(i - 1)) {
-                if (beyond.remove(block.subjects[i])) {
+        for (int at = blocks.placeOf(upTo); at >= 0 && !beyond.isEmpty(); at--) {
+            Block block = blocks.get(at);
+            for (int i = block.previousLive(block.end(upTo) - 1);
+                    i >= 0 && !beyond.isEmpty();
+                    i = block.previousLive(i - 1)) {
+                if (beyond.remove(block.subjectAt(i))) {
                     found.add(block.sequenceAt(i));
                 }
             }
@@ -251,52 +219,58 @@ public final class SequenceSearch {
         return found.sorted();
     }
 
-    long pending(SubjectFilter filter, long fromSequence, boolean lastOnly) {
-        long from = Math.max(fromSequence, store.first);
-        if (store.messages == 0 || from > store.last) {
+    /** How many messages of a range match; with {@code lastOnly}, those that are the last of their subject. */
+    long count(SubjectFilter filter, long from, long to, boolean lastOnly) {
+        String name = literal(filter);
+        if (name != null) {
+            Subject subject = subjects.get(name);
+            long known = subject == null ? 0 : knownCount(subject, from, to, lastOnly);
+            return known >= 0 ? known : countRanges(subject, from, to);
+        }
+        long held = blocks.liveBetween(from, to);
+        if (held == 0 || (filter.isAll() && !lastOnly)) {
+            return held;
+        }
+        long[] sum = {0};
+        long entries = subjects.size() <= held ? 2 * held : held / MESSAGES_PER_ENTRY;
+        String rest = subjects.page(filter, "", null, entries, subject -> {
+            long known = knownCount(subject, from, to, lastOnly);
+            sum[0] += known;
+            return known >= 0;
+        });
+        return rest == null ? sum[0] : scanCount(matcher.of(filter), from, to, lastOnly);
+    }
+
+    /** The subject's messages in a range; -1 when only a scan can tell. */
+    private static long knownCount(Subject subject, long from, long to, boolean lastOnly) {
+        if (subject.last() < from || subject.first() > to) {
             return 0;
         }
-        if (filter.isAll() && !lastOnly) {
-            return from == store.first ? store.messages : liveFrom(from);
+        if (lastOnly) {
+            return subject.last() <= to ? 1 : 0;
         }
-        long[] sums = {0, 0, 0};
-        store.subjects.visit(filter, subject -> {
-            if (subject.last >= from) {
-                if (lastOnly) {
-                    sums[0]++;
-                } else if (subject.first >= from) {
-                    sums[0] += subject.messages;
-                } else if (subject.listed()) {
-                    sums[0] += subject.listedCountFrom(from);
-                } else {
-                    sums[1]++;
-                }
-            }
-            return true;
-        });
-        return sums[1] == 0 ? sums[0] : countFrom(new SubjectMatcher(filter), from);
+        if (subject.first() >= from && subject.last() <= to) {
+            return subject.messages();
+        }
+        return subject.listed() ? subject.listedCountFrom(from) - subject.listedCountFrom(to + 1) : -1;
     }
 
-    private long liveFrom(long from) {
-        int at = Math.max(0, blockAt(from));
+    private long countRanges(Subject subject, long from, long to) {
         long sum = 0;
-        for (int i = at + 1; i < blocks().size(); i++) {
-            sum += blocks().get(i).live;
+        for (int range = 0; range < subject.ranges(); range++) {
+            long start = Math.max(from, subject.rangeStart(range));
+            sum += scanCount(matcher.of(subject.name()), start, Math.min(to, subject.rangeEnd(range)), false);
         }
-        Block block = blocks().get(at);
-        return sum + block.live - block.liveBefore(block.ceiling(from));
+        return sum;
     }
 
-    private long countFrom(SubjectMatcher matcher, long from) {
+    private long scanCount(SubjectMatcher wanted, long from, long to, boolean lastOnly) {
         long sum = 0;
-        for (int at = Math.max(0, blockAt(from)); at < blocks().size(); at++) {
-            Block block = blocks().get(at);
-            if (block.live == 0 || block.last < from) {
-                continue;
-            }
-            block.require();
-            for (int i = block.nextLive(block.ceiling(from)); i < block.count; i = block.nextLive(i + 1)) {
-                if (matcher.matches(block.subjects[i])) {
+        for (int at = blocks.placeFrom(from); from <= to && at < blocks.size() && blocks.get(at).base <= to; at++) {
+            Block block = blocks.get(at);
+            int end = block.end(to);
+            for (int i = block.nextLive(block.ceiling(from)); i < end; i = block.nextLive(i + 1)) {
+                if (wanted.matches(block, i) && (!lastOnly || isLastOfSubject(block, i))) {
                     sum++;
                 }
             }
@@ -304,90 +278,8 @@ public final class SequenceSearch {
         return sum;
     }
 
-    /** The first {@code most} matches up to a sequence. */
-    long[] matching(SubjectFilter filter, long upTo, long most) {
-        LongList found = new LongList();
-        SubjectMatcher matcher = new SubjectMatcher(filter);
-        for (Block block : blocks()) {
-            if (block.base > upTo) {
-                break;
-            }
-            if (block.live == 0) {
-                continue;
-            }
-            block.require();
-            for (int i = block.nextLive(0); i < block.count && found.size() < most; i = block.nextLive(i + 1)) {
-                if (block.sequenceAt(i) > upTo) {
-                    break;
-                }
-                if (matcher.matches(block.subjects[i])) {
-                    found.add(block.sequenceAt(i));
-                }
-            }
-        }
-        return found.toArray();
-    }
-
-    long atTime(long timestampNanos) {
-        List<Block> blocks = blocks();
-        int low = 0;
-        int high = blocks.size() - 1;
-        while (low <= high) {
-            int middle = (low + high) >>> 1;
-            if (blocks.get(middle).lastTimestamp < timestampNanos) {
-                low = middle + 1;
-            } else {
-                high = middle - 1;
-            }
-        }
-        if (low == blocks.size()) {
-            return store.last + 1;
-        }
-        Block block = blocks.get(low);
-        block.require();
-        int first = block.firstTimestamp >= timestampNanos ? 0 : firstAt(block, timestampNanos);
-        long found = first == block.count ? nextLive(block.last + 1) : nextLive(block.sequenceAt(first));
-        return found == 0 ? store.last + 1 : found;
-    }
-
-    private static int firstAt(Block block, long timestampNanos) {
-        int low = 0;
-        int high = block.count - 1;
-        while (low <= high) {
-            int middle = (low + high) >>> 1;
-            if (block.timestampAt(middle) < timestampNanos) {
-                low = middle + 1;
-            } else {
-                high = middle - 1;
-            }
-        }
-        return low;
-    }
-
-    void deleted(LongPredicate visitor) {
-        if (store.messages == 0) {
-            return;
-        }
-        long expected = store.first;
-        for (Block block : blocks()) {
-            if (block.live == 0) {
-                continue;
-            }
-            block.require();
-            for (int i = block.nextLive(0); i < block.count; i = block.nextLive(i + 1)) {
-                long sequence = block.sequenceAt(i);
-                for (; expected < sequence; expected++) {
-                    if (!visitor.test(expected)) {
-                        return;
-                    }
-                }
-                expected = sequence + 1;
-            }
-        }
-        for (; expected <= store.last; expected++) {
-            if (!visitor.test(expected)) {
-                return;
-            }
-        }
+    boolean isLastOfSubject(Block block, int ordinal) {
+        String name = block.subjectAt(ordinal);
+        return name != null && subjects.lastOf(name) == block.sequenceAt(ordinal);
     }
 }

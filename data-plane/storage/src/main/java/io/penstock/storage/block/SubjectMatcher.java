@@ -1,44 +1,81 @@
 package io.penstock.storage.block;
 
 import io.penstock.protocol.SubjectFilter;
-import io.penstock.storage.subject.Subject;
+import java.util.Arrays;
 
-/** Matches a subject by identity or by filter; remembers the last answer, since records of a kind come in runs. */
+/**
+ * Matches records against one subject or a filter. It remembers the answers by the subjects' numbers, so that a scan
+ * reads each subject of a block once. A store reuses one matcher for all its scans.
+ */
 final class SubjectMatcher {
-    private final Subject only;
-    private final SubjectFilter filter;
+    /** Subjects of a block whose answers are remembered. */
+    static final int REMEMBERED = 4096;
 
-    /** The one subject an all-literal filter names; null for other filters. */
-    final String literal;
+    /** Subjects read before the answers are worth their memory. */
+    private static final int FEW = 64;
 
-    private Subject asked;
-    private boolean answer;
+    private static final byte NO = 1;
+    private static final byte YES = 2;
 
-    SubjectMatcher(Subject only) {
-        this.only = only;
-        this.filter = null;
-        this.literal = null;
+    private SubjectFilter filter;
+    private String name;
+    private byte[] answers = {};
+
+    /** Answers at and above this number are all unknown. */
+    private int answered;
+
+    private long numbering;
+    private int read;
+
+    SubjectMatcher of(SubjectFilter wanted) {
+        if (wanted != filter) {
+            filter = wanted;
+            name = null;
+            forget();
+        }
+        return this;
     }
 
-    SubjectMatcher(SubjectFilter filter) {
-        this.only = null;
-        this.filter = filter;
-        this.literal = filter.isLiteral() && filter.patterns().size() == 1
-                ? filter.patterns().getFirst()
-                : null;
+    SubjectMatcher of(String wanted) {
+        if (!wanted.equals(name)) {
+            filter = null;
+            name = wanted;
+            forget();
+        }
+        return this;
     }
 
-    boolean matches(Subject subject) {
-        if (only != null) {
-            return subject == only;
+    private void forget() {
+        Arrays.fill(answers, 0, answered, (byte) 0);
+        answered = 0;
+        read = 0;
+    }
+
+    long memoryBytes() {
+        return answers.length;
+    }
+
+    boolean matches(Block block, int ordinal) {
+        int number = block.subjectNumber(ordinal);
+        if (numbering != block.numbering()) {
+            numbering = block.numbering();
+            forget();
         }
-        if (subject == null) {
-            return filter.isAll();
+        if (number >= 0 && number < answered && answers[number] != 0) {
+            return answers[number] == YES;
         }
-        if (subject != asked) {
-            asked = subject;
-            answer = filter.matches(subject.name);
+        boolean matches = name != null ? block.hasSubject(ordinal, name) : matches(block.subjectAt(ordinal));
+        if (number >= 0 && number < REMEMBERED && (number < answers.length || ++read > FEW)) {
+            if (number >= answers.length) {
+                answers = Arrays.copyOf(answers, Math.max(FEW, 2 * Integer.highestOneBit(number)));
+            }
+            answers[number] = matches ? YES : NO;
+            answered = Math.max(answered, number + 1);
         }
-        return answer;
+        return matches;
+    }
+
+    private boolean matches(String subject) {
+        return filter.isAll() || (subject != null && filter.matches(subject));
     }
 }

@@ -3,6 +3,7 @@ package io.penstock.storage.codec;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.util.Arrays;
 
 /** Numbers in byte arrays, little endian. */
 public final class Bytes {
@@ -10,6 +11,8 @@ public final class Bytes {
             MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle INTS = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+    private static final byte[] EMPTY = {};
 
     private Bytes() {}
 
@@ -19,6 +22,31 @@ public final class Bytes {
 
     public static void putShort(byte[] bytes, int at, int value) {
         SHORTS.set(bytes, at, (short) value);
+    }
+
+    /** A copy of a range; empty ranges share one array. */
+    public static byte[] copy(byte[] bytes, int from, int to) {
+        return from == to ? EMPTY : Arrays.copyOfRange(bytes, from, to);
+    }
+
+    /** Writes a string whose characters are bytes. */
+    public static void putString(byte[] bytes, int at, String value) {
+        for (int i = 0; i < value.length(); i++) {
+            bytes[at + i] = (byte) value.charAt(i);
+        }
+    }
+
+    /** Whether these bytes are the string's characters. Compares from the end, where subjects tend to differ. */
+    public static boolean equalsString(byte[] bytes, int at, int length, String value) {
+        if (length != value.length()) {
+            return false;
+        }
+        for (int i = length - 1; i >= 0; i--) {
+            if ((bytes[at + i] & 0xff) != value.charAt(i)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     public static int getInt(byte[] bytes, int at) {

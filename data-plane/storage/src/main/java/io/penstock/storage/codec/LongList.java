@@ -14,6 +14,10 @@ public final class LongList {
         values[size++] = value;
     }
 
+    public void clear() {
+        size = 0;
+    }
+
     public long get(int at) {
         return values[at];
     }

@@ -1,6 +1,7 @@
 package io.penstock.storage.disk;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,6 +13,31 @@ public interface Disk {
 
     /** Opens an existing file for reading. */
     DiskFile openRead(Path path) throws IOException;
+
+    /** Reads a whole file; null when it is missing. */
+    default byte[] readAll(Path path) throws IOException {
+        if (!exists(path)) {
+            return null;
+        }
+        try (DiskFile file = openRead(path)) {
+            byte[] bytes = new byte[Math.toIntExact(file.size())];
+            file.readFully(ByteBuffer.wrap(bytes), 0);
+            return bytes;
+        }
+    }
+
+    /** Writes a file anew from these parts and forces it. */
+    default void writeForced(Path path, byte[]... parts) throws IOException {
+        try (DiskFile file = open(path)) {
+            file.truncate(0);
+            long position = 0;
+            for (byte[] part : parts) {
+                file.writeFully(ByteBuffer.wrap(part), position);
+                position += part.length;
+            }
+            file.force();
+        }
+    }
 
     /** Names in a directory, in no order; empty when there is no such directory. */
     List<String> list(Path directory) throws IOException;

@@ -97,6 +97,8 @@ public final class FileDisk implements Disk {
     }
 
     private static final class ChannelFile implements DiskFile {
+        private static final int MOST_HEAP_BYTES = 512 << 10;
+
         private final FileChannel channel;
 
         ChannelFile(FileChannel channel) {
@@ -105,12 +107,28 @@ public final class FileDisk implements Disk {
 
         @Override
         public int write(ByteBuffer source, long position) throws IOException {
-            return channel.write(source, position);
+            int limit = source.limit();
+            try {
+                return channel.write(shorten(source), position);
+            } finally {
+                source.limit(limit);
+            }
         }
 
         @Override
         public int read(ByteBuffer target, long position) throws IOException {
-            return channel.read(target, position);
+            int limit = target.limit();
+            try {
+                return channel.read(shorten(target), position);
+            } finally {
+                target.limit(limit);
+            }
+        }
+
+        /** The JDK copies a heap buffer through a direct one of the same size, and keeps that for the thread. */
+        private static ByteBuffer shorten(ByteBuffer buffer) {
+            boolean fits = buffer.isDirect() || buffer.remaining() <= MOST_HEAP_BYTES;
+            return fits ? buffer : buffer.limit(buffer.position() + MOST_HEAP_BYTES);
         }
 
         @Override

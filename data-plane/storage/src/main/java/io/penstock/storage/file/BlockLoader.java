@@ -3,10 +3,9 @@ package io.penstock.storage.file;
 import io.penstock.storage.disk.DiskFile;
 import io.penstock.storage.segment.BlockIndex;
 import io.penstock.storage.segment.Manifest;
-import io.penstock.storage.subject.Subject;
+import io.penstock.storage.segment.SegmentIndex;
 import java.io.EOFException;
 import java.io.IOException;
-import java.util.Arrays;
 
 /** Brings blocks back from a manifest and their index files. */
 final class BlockLoader {
@@ -29,7 +28,6 @@ final class BlockLoader {
         block.sealed = entry.sealed();
         block.indexed = entry.sealed();
         block.deleted = entry.deleted();
-        block.dropIndex();
         if (!context.disk.exists(block.path)) {
             context.events.damaged(block.path.toString(), 0, "the file is missing; " + block.live + " messages");
             block.sealed = true;
@@ -73,42 +71,48 @@ final class BlockLoader {
         block.tail = new TailBuffer(context.options.tailBytes(), block.length);
     }
 
-    /**
-     * Fills in subjects, positions and sequences, from the index or, when that is damaged, from the records. Answers
-     * whether the index had to be made anew, so that it must be written again.
-     */
-    static boolean load(FileStreamStore store, FileBlock block, byte[] embedded) throws IOException {
-        boolean fromFile = embedded.length == 0;
-        byte[] bytes = fromFile ? store.context.readFile(block.indexPath) : embedded;
-        BlockIndex index = bytes == null ? null : BlockIndex.decode(bytes, store.incarnation, block.id, block.count);
-        boolean rebuilt = index == null;
-        if (rebuilt) {
-            store.context.events.damaged(
-                    block.indexPath.toString(), 0, "the index cannot be read; made anew from the records");
-            index = BlockScan.scan(store, block);
+    /** Gives a block the index in its file, which is verified whole; false when that is missing or damaged. */
+    static boolean useIndexFile(FileStreamStore store, FileBlock block, byte[] bytes) {
+        boolean sound = BlockIndex.isIndexOf(bytes, store.incarnation, block.id, block.count);
+        if (sound) {
+            block.index(block.paged(bytes));
+        }
+        return sound;
+    }
+
+    /** Gives a block the index that the manifest holds; false when that is damaged. */
+    static boolean useEmbeddedIndex(FileStreamStore store, FileBlock block, byte[] bytes) {
+        BlockIndex index = BlockIndex.decode(bytes, store.incarnation, block.id, block.count);
+        if (index != null) {
+            block.index(index);
             block.indexed = false;
-        } else if (!fromFile && block.sealed) {
-            block.indexed = false;
         }
-        Subject[] named = new Subject[index.names().length];
-        for (int i = 0; i < named.length; i++) {
-            // Not added to the stream's subjects before a message that is held is found.
-            named[i] = store.subjects.get(index.names()[i]);
+        return index != null;
+    }
+
+    /** Makes a block's index anew from its records. A checkpoint has to follow. */
+    static BlockIndex rebuildIndex(FileStreamStore store, FileBlock block) throws IOException {
+        store.context.events.damaged(
+                block.indexPath.toString(), 0, "the index cannot be read; made anew from the records");
+        BlockIndex index = BlockScan.scan(store, block);
+        block.index(index);
+        block.indexed = false;
+        if (block.sealed) {
+            block.writeIndex();
         }
-        Subject[] subjects = new Subject[Math.max(16, block.count)];
-        for (int i = 0; i < block.count; i++) {
-            int number = index.subjectOf()[i];
-            if (number < 0) {
-                continue;
+        return index;
+    }
+
+    /** Whether a message is held whose subject is unknown, so that a stored subject index may disagree with the block. */
+    static boolean holdsUnknownSubject(FileBlock block, SegmentIndex index) {
+        if (!index.hasUnknownSubjects()) {
+            return false;
+        }
+        for (int i = block.nextLive(0); i < block.count; i = block.nextLive(i + 1)) {
+            if (index.subjectNumber(i) < 0) {
+                return true;
             }
-            if (named[number] == null) {
-                named[number] = block.isLive(i) ? store.subjects.getOrAdd(index.names()[number]) : null;
-            }
-            subjects[i] = named[number];
         }
-        block.subjects = subjects;
-        block.positions = Arrays.copyOf(index.positions(), subjects.length);
-        block.deltas = index.deltas() == null ? null : Arrays.copyOf(index.deltas(), subjects.length);
-        return rebuilt;
+        return false;
     }
 }

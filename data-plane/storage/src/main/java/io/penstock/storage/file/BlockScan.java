@@ -6,11 +6,7 @@ import io.penstock.storage.segment.RecordFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.zip.CRC32C;
 
 /**
@@ -23,10 +19,7 @@ final class BlockScan {
     private final FileBlock block;
     private final byte[] bytes;
     private final CRC32C crc = new CRC32C();
-    private final List<Long> sequences = new ArrayList<>();
-    private final List<Integer> positions = new ArrayList<>();
-    private final List<Integer> subjectOf = new ArrayList<>();
-    private final Map<String, Integer> numbers = new HashMap<>();
+    private final BlockIndex index = new BlockIndex();
     private int missing;
 
     private BlockScan(FileBlock block, byte[] bytes) {
@@ -59,10 +52,10 @@ final class BlockScan {
                 at = next;
             }
         }
-        while (sequences.size() < block.count) {
-            addUnknown(sequences.isEmpty() ? block.base : sequences.getLast() + 1, bytes.length);
+        while (index.count() < block.count) {
+            addUnknown(nextSequence(), bytes.length);
         }
-        return result();
+        return index;
     }
 
     private int countSound() {
@@ -90,55 +83,29 @@ final class BlockScan {
         return bytes.length;
     }
 
-    /** Puts records of unknown content at the damage, where sequences are missing before {@code nextSequence}. */
-    private void fill(int at, long nextSequence) {
-        long sequence = sequences.isEmpty() ? block.base : sequences.getLast() + 1;
-        while (missing > 0 && sequence < nextSequence) {
+    /** Puts records of unknown content at the damage, where sequences are missing before {@code below}. */
+    private void fill(int at, long below) {
+        long sequence = nextSequence();
+        while (missing > 0 && sequence < below) {
             addUnknown(sequence++, at);
             missing--;
         }
     }
 
+    private long nextSequence() {
+        return block.base + (index.count() == 0 ? 0 : index.delta(index.count() - 1) + 1);
+    }
+
     private void addUnknown(long sequence, int at) {
-        sequences.add(sequence);
-        positions.add(at << 1);
-        subjectOf.add(-1);
+        index.add((int) (sequence - block.base), at << 1, null);
     }
 
     private void add(int at) {
-        sequences.add(RecordFormat.sequence(bytes, at));
-        positions.add(at << 1 | (RecordFormat.headersLength(bytes, at) > 0 ? 1 : 0));
-        if (RecordFormat.erased(bytes, at)) {
-            subjectOf.add(-1);
-        } else {
-            String name = RecordFormat.subject(bytes, at);
-            Integer number = numbers.get(name);
-            if (number == null) {
-                number = numbers.size();
-                numbers.put(name, number);
-            }
-            subjectOf.add(number);
+        if (index.count() < block.count) {
+            index.add(
+                    (int) (RecordFormat.sequence(bytes, at) - block.base),
+                    at << 1 | (RecordFormat.headersLength(bytes, at) > 0 ? 1 : 0),
+                    RecordFormat.erased(bytes, at) ? null : RecordFormat.subject(bytes, at));
         }
-    }
-
-    private BlockIndex result() {
-        String[] names = new String[numbers.size()];
-        numbers.forEach((name, number) -> names[number] = name);
-        int[] deltas = null;
-        for (int i = 0; i < block.count; i++) {
-            if (sequences.get(i) - block.base != i) {
-                deltas = new int[block.count];
-                break;
-            }
-        }
-        for (int i = 0; deltas != null && i < block.count; i++) {
-            deltas[i] = (int) (sequences.get(i) - block.base);
-        }
-        return new BlockIndex(
-                block.count,
-                names,
-                subjectOf.stream().mapToInt(Integer::intValue).toArray(),
-                positions.stream().mapToInt(Integer::intValue).toArray(),
-                deltas);
     }
 }

@@ -8,7 +8,6 @@ import io.penstock.storage.segment.BlockIndex;
 import io.penstock.storage.segment.PackedOutput;
 import io.penstock.storage.segment.RecordFormat;
 import io.penstock.storage.segment.SegmentOutput;
-import io.penstock.storage.subject.Subject;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -27,28 +26,19 @@ final class Compaction {
     /** Room that is left to others when a copy is made to save room. */
     private static final long SPARE_BYTES = 256L << 20;
 
-    private record Source(
-            FileBlock block, int count, long[] deleted, Subject[] subjects, int[] positions, int[] deltas) {
+    /**
+     * @param deleted the bitmap when the copy was chosen
+     * @param inMemory the block's index when it has no file yet, otherwise null
+     */
+    private record Source(FileBlock block, int count, long[] deleted, BlockIndex inMemory) {
         boolean live(int ordinal) {
             return deleted == null || (deleted[ordinal >>> 6] & (1L << ordinal)) == 0;
-        }
-
-        int position(int ordinal) {
-            return positions[ordinal] >>> 1;
-        }
-
-        long sequence(int ordinal) {
-            return block.base + (deltas == null ? ordinal : deltas[ordinal]);
         }
 
         /** The time of a record, which may be damaged: then a time of its segment. */
         long time(byte[] bytes, int at) {
             long time = RecordFormat.timestamp(bytes, at);
             return time < block.firstTimestamp || time > block.lastTimestamp ? block.lastTimestamp : time;
-        }
-
-        int recordLength(int ordinal, int end) {
-            return (ordinal + 1 < count ? position(ordinal + 1) : end) - position(ordinal);
         }
     }
 
@@ -60,40 +50,84 @@ final class Compaction {
     /** The disk refused the copy. */
     private boolean refused;
 
+    /** The source whose index file could not be read, or null. */
+    private FileBlock unreadable;
+
     private Compaction(FileStreamStore store, List<Source> sources, FileBlock target) {
         this.store = store;
         this.sources = sources;
         this.target = target;
     }
 
-    /** At most one run of neighbours that is worth it: sparse ones, and small ones beside each other. */
+    /**
+     * Runs of neighbours that are worth it: sparse ones, and small ones beside each other. One run a checkpoint, but
+     * where the size of its index cuts a run short the next follows, up to a segment's bytes in all.
+     */
     static List<Compaction> choose(FileStreamStore store) {
         int segmentBytes = store.context.options.segmentBytes();
-        List<FileBlock> run = new ArrayList<>();
-        long liveBytes = 0;
-        boolean sparse = false;
+        List<Compaction> chosen = new ArrayList<>();
+        Neighbours run = new Neighbours();
+        long bytesLeft = segmentBytes;
         for (Block block : store.blocks) {
             FileBlock file = (FileBlock) block;
-            long live = liveFileBytes(file);
-            boolean candidate =
-                    file.sealed && file.indexed && (live * 2 < file.length || file.length < segmentBytes / 4);
-            boolean fits = liveBytes + live <= segmentBytes
-                    && run.size() < MOST_SOURCES
-                    && (run.isEmpty() || file.last - run.getFirst().base < Block.MAX_SPAN);
-            if (candidate && fits) {
+            boolean small =
+                    file.length < segmentBytes / 4 && file.index().encodedBytes() < FileBlock.MOST_INDEX_BYTES / 4;
+            boolean candidate = file.sealed && file.indexed && (isSparse(file) || small);
+            boolean fits = candidate && run.takes(file, bytesLeft);
+            if (fits && !run.indexTakes(file)) {
+                if (run.isWorthIt()) {
+                    chosen.add(of(store, run.blocks));
+                    bytesLeft -= run.liveBytes;
+                }
+                run = new Neighbours();
+            }
+            if (fits) {
                 run.add(file);
-                liveBytes += live;
-                sparse |= live * 2 < file.length;
-                continue;
-            }
-            if (sparse || run.size() > 1) {
+            } else if (run.isWorthIt()) {
                 break;
+            } else if (!run.blocks.isEmpty()) {
+                run = new Neighbours();
             }
-            run.clear();
-            liveBytes = 0;
-            sparse = false;
         }
-        return sparse || run.size() > 1 ? List.of(of(store, run)) : List.of();
+        if (run.isWorthIt()) {
+            chosen.add(of(store, run.blocks));
+        }
+        return chosen;
+    }
+
+    private static boolean isSparse(FileBlock block) {
+        return liveFileBytes(block) * 2 < block.length;
+    }
+
+    /** Segments side by side that would become one. */
+    private static final class Neighbours {
+        private final List<FileBlock> blocks = new ArrayList<>();
+        private long liveBytes;
+        private long indexBytes;
+
+        boolean takes(FileBlock block, long mostBytes) {
+            return liveBytes + liveFileBytes(block) <= mostBytes
+                    && blocks.size() < MOST_SOURCES
+                    && (blocks.isEmpty() || block.last - blocks.getFirst().base < Block.MAX_SPAN);
+        }
+
+        boolean indexTakes(FileBlock block) {
+            return blocks.isEmpty() || indexBytes + liveIndexBytes(block) <= FileBlock.MOST_INDEX_BYTES;
+        }
+
+        private static long liveIndexBytes(FileBlock block) {
+            return (long) block.index().encodedBytes() * block.live / Math.max(1, block.count);
+        }
+
+        void add(FileBlock block) {
+            blocks.add(block);
+            liveBytes += liveFileBytes(block);
+            indexBytes += liveIndexBytes(block);
+        }
+
+        boolean isWorthIt() {
+            return blocks.size() > 1 || (blocks.size() == 1 && isSparse(blocks.getFirst()));
+        }
     }
 
     /** Bytes of the file that live records take, near enough: their headers are what the accounting leaves out. */
@@ -112,12 +146,9 @@ final class Compaction {
                 run.getFirst().base,
                 store.compresses());
         for (FileBlock block : run) {
-            block.require();
             block.erasedMeanwhile = new LongList();
-            if (block.deleted != null) {
-                block.deletedShared = true;
-            }
-            sources.add(new Source(block, block.count, block.deleted, block.subjects, block.positions, block.deltas));
+            BlockIndex inMemory = block.index() instanceof BlockIndex index ? index.snapshot() : null;
+            sources.add(new Source(block, block.count, block.shareDeleted(), inMemory));
         }
         return new Compaction(store, sources, target);
     }
@@ -130,24 +161,30 @@ final class Compaction {
             out.write(header, header.length);
             target.length = header.length;
             for (Source source : sources) {
+                BlockIndex index = source.inMemory != null ? source.inMemory : readIndex(source);
+                if (index == null) {
+                    unreadable = source.block;
+                    return;
+                }
                 try (DiskFile in = store.context.openSegment(source.block.path)) {
-                    copy(source, in, out);
+                    copy(source, index, in, out);
                 }
             }
             int bytes = out.finish();
             target.packedBytes = target.packed ? bytes : 0;
         }
-        byte[] index = BlockIndex.encode(
-                store.incarnation, target.id, target.count, target.subjects, target.positions, target.deltas);
-        try (DiskFile file = store.context.disk.open(target.indexPath)) {
-            file.truncate(0);
-            file.writeFully(ByteBuffer.wrap(index), 0);
-            file.force();
-        }
+        byte[] index = ((BlockIndex) target.index()).encode(store.incarnation, target.id);
+        store.context.disk.writeForced(target.indexPath, index);
+        target.index(target.paged(index));
         target.flushed = target.length;
         target.sealed = true;
         target.indexed = true;
         copied = true;
+    }
+
+    private BlockIndex readIndex(Source source) throws IOException {
+        byte[] encoded = store.context.disk.readAll(source.block.indexPath);
+        return BlockIndex.decode(encoded, store.incarnation, source.block.id, source.count);
     }
 
     private SegmentOutput output(DiskFile file) throws IOException {
@@ -184,7 +221,7 @@ final class Compaction {
     }
 
     /** Copies runs of live records as they are; a damaged one stays damaged and is reported when it is read. */
-    private void copy(Source source, DiskFile in, SegmentOutput out) throws IOException {
+    private void copy(Source source, BlockIndex index, DiskFile in, SegmentOutput out) throws IOException {
         byte[] buffer = new byte[256 << 10];
         int ordinal = 0;
         while (ordinal < source.count) {
@@ -192,13 +229,13 @@ final class Compaction {
                 ordinal++;
                 continue;
             }
-            int start = source.position(ordinal);
+            int start = index.position(ordinal);
             int end = start;
             int lastStart = start;
             int firstOfPiece = target.count;
             while (ordinal < source.count && source.live(ordinal) && end - start < buffer.length) {
-                int size = source.recordLength(ordinal, source.block.length);
-                note(source, ordinal, target.length + end - start, size);
+                int size = (ordinal + 1 < source.count ? index.position(ordinal + 1) : source.block.length) - end;
+                note(source.block, index, ordinal, target.length + end - start, size);
                 lastStart = end;
                 end += size;
                 ordinal++;
@@ -218,17 +255,11 @@ final class Compaction {
         }
     }
 
-    private void note(Source source, int ordinal, int position, int size) {
-        boolean headers = (source.positions[ordinal] & 1) != 0;
-        if (target.count == target.positions.length) {
-            target.positions = Arrays.copyOf(target.positions, target.count * 2);
-        }
-        target.positions[target.count] = position << 1 | (headers ? 1 : 0);
-        target.add(
-                source.sequence(ordinal),
-                source.block.lastTimestamp,
-                source.subjects[ordinal],
-                FileBlock.sizeOf(size, headers));
+    private void note(FileBlock source, BlockIndex index, int ordinal, int position, int size) {
+        boolean headers = (index.location(ordinal) & 1) != 0;
+        long sequence = source.base + index.delta(ordinal);
+        target.note(sequence, position, headers, index.subject(ordinal));
+        target.add(sequence, source.lastTimestamp, FileBlock.sizeOf(size, headers));
     }
 
     List<Path> files() {
@@ -255,6 +286,7 @@ final class Compaction {
         if (!inPlace(at)) {
             giveUp();
             store.addGone(files());
+            mendIndex();
             return;
         }
         try {
@@ -266,7 +298,7 @@ final class Compaction {
             store.addGone(files());
             return;
         }
-        sources.forEach(this::markDeletedSince);
+        markDeletedSince();
         giveUp();
         store.replaceBlocks(old, target);
     }
@@ -283,16 +315,36 @@ final class Compaction {
     private void eraseSince(Source source) {
         LongList erased = source.block.erasedMeanwhile;
         for (int i = 0; i < erased.size(); i++) {
-            target.erase(target.liveOrdinal(source.sequence((int) erased.get(i))));
+            target.erase(target.liveOrdinal(erased.get(i)));
         }
     }
 
-    private void markDeletedSince(Source source) {
-        for (int i = 0; i < source.count; i++) {
-            if (source.live(i) && !source.block.isLive(i)) {
-                int ordinal = target.liveOrdinal(source.sequence(i));
-                target.markDeleted(ordinal, target.sizeAt(ordinal));
+    private void mendIndex() {
+        if (unreadable != null && unreadable.inStore()) {
+            try {
+                unreadable.reloadIndex();
+            } catch (StorageException e) {
+                store.context.events.writeFailed(unreadable.indexPath.toString(), e);
             }
         }
+    }
+
+    /** Goes by the bitmaps alone: a record's ordinal in the copy is the number of records copied before it. */
+    private void markDeletedSince() {
+        int copiedBefore = 0;
+        long liveBytes = 0;
+        for (Source source : sources) {
+            for (int word = 0; (word << 6) < source.count; word++) {
+                long records = -1L >>> Math.max(0, ((word + 1) << 6) - source.count);
+                long copiedBits = source.deleted == null ? records : records & ~source.deleted[word];
+                long since = source.block.deleted == null ? 0 : copiedBits & source.block.deleted[word];
+                for (; since != 0; since &= since - 1) {
+                    target.markDeleted(copiedBefore + Long.bitCount(copiedBits & (Long.lowestOneBit(since) - 1)), 0);
+                }
+                copiedBefore += Long.bitCount(copiedBits);
+            }
+            liveBytes += source.block.liveBytes;
+        }
+        target.liveBytes = liveBytes;
     }
 }

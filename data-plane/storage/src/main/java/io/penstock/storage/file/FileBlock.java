@@ -6,15 +6,19 @@ import io.penstock.storage.StoredMessage;
 import io.penstock.storage.block.Block;
 import io.penstock.storage.codec.Bytes;
 import io.penstock.storage.codec.LongList;
+import io.penstock.storage.disk.DiskFile;
+import io.penstock.storage.segment.BlockIndex;
+import io.penstock.storage.segment.PagedIndex;
 import io.penstock.storage.segment.RecordFormat;
 import io.penstock.storage.segment.SegmentFiles;
-import io.penstock.storage.subject.Subject;
+import io.penstock.storage.segment.SegmentIndex;
+import io.penstock.storage.segment.UnreadableIndexException;
 import java.io.EOFException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
 
 /** A block whose records lie in a segment file. */
@@ -24,6 +28,17 @@ final class FileBlock extends Block {
 
     /** Positions are kept with one bit beside them. */
     static final int MAX_LENGTH = 1 << 30;
+
+    /** A segment is sealed when its index reaches this size, which bounds the index in memory and in the manifest. */
+    static final int MOST_INDEX_BYTES = 2 << 20;
+
+    /** A record above this size goes between its array and the file without a buffer. */
+    private static final int LARGE_RECORD = ReadWindows.WINDOW_BYTES;
+
+    /** Heap of this object and its two paths, roughly. */
+    private static final int OBJECT_BYTES = 640;
+
+    private static final AtomicLong NUMBERINGS = new AtomicLong();
 
     /** The record does not match its checksum or its sequence. */
     private static final int MISMATCH = -1;
@@ -47,8 +62,10 @@ final class FileBlock extends Block {
     /** Bytes in the file. */
     int flushed;
 
-    /** Position * 2 of each record, + 1 when it has headers; null when not in memory. */
-    int[] positions;
+    /** In memory until its file is written. */
+    private SegmentIndex index = new BlockIndex();
+
+    private long numbering = NUMBERINGS.incrementAndGet();
 
     /** No more records come. */
     boolean sealed;
@@ -62,6 +79,12 @@ final class FileBlock extends Block {
     /** Where the last read from the file ended. */
     int lastReadEnd;
 
+    /** How many reads in a row went on where the one before ended. */
+    int readsInOrder;
+
+    /** Rises when bytes that were read from the file no longer count. */
+    int version;
+
     /** The file is compressed; it is never written to. */
     final boolean packed;
 
@@ -71,16 +94,11 @@ final class FileBlock extends Block {
     /** A message was erased that the compressed file still has: it is to be written anew. */
     boolean erasing;
 
-    /** While a copy of the block is made, the ordinals erased meanwhile; null otherwise. */
+    /** While a copy of the block is made, the sequences erased meanwhile; null otherwise. */
     LongList erasedMeanwhile;
 
     /** How often a compressed copy could not be made. */
     int packFailures;
-
-    /** Known to {@link IndexCache}. */
-    boolean cached;
-
-    boolean indexUsed;
 
     FileBlock(FileStreamStore store, StoreContext context, Path directory, long id, long base, boolean packed) {
         super(base);
@@ -90,7 +108,6 @@ final class FileBlock extends Block {
         this.packed = packed;
         this.path = directory.resolve(SegmentFiles.name(id, packed));
         this.indexPath = directory.resolve(SegmentFiles.indexName(id));
-        this.positions = new int[subjects.length];
     }
 
     void begin(long incarnation) {
@@ -101,37 +118,116 @@ final class FileBlock extends Block {
         length = header.length;
     }
 
+    SegmentIndex index() {
+        return index;
+    }
+
+    /** Takes another index of the same records. */
+    void index(SegmentIndex replacement) {
+        releaseIndex();
+        index = replacement;
+        numbering = NUMBERINGS.incrementAndGet();
+    }
+
+    /** The index that reads these bytes from the index file. Any thread. */
+    PagedIndex paged(byte[] encoded) {
+        return PagedIndex.of(encoded, context.memory, () -> context.handles.getIndex(indexPath));
+    }
+
+    /** Writes the index of a sealed block, for the next checkpoint to force. What the disk refuses stays in memory. */
+    void writeIndex() {
+        byte[] encoded = ((BlockIndex) index).encode(store.incarnation, id);
+        context.handles.close(indexPath);
+        try (DiskFile file = context.disk.open(indexPath)) {
+            file.truncate(0);
+            file.writeFully(ByteBuffer.wrap(encoded), 0);
+        } catch (IOException e) {
+            context.events.writeFailed(indexPath.toString(), e);
+            return;
+        }
+        index(paged(encoded));
+    }
+
+    private void releaseIndex() {
+        if (index instanceof PagedIndex paged) {
+            paged.release();
+            context.handles.close(indexPath);
+        }
+    }
+
+    /** Gives up what the node's caches hold of this block. */
+    void release() {
+        releaseIndex();
+        context.windows.invalidate(this);
+        context.handles.close(path);
+    }
+
     void put(
             long sequence,
             long timestampNanos,
-            Subject subject,
+            String subject,
             byte[] source,
             int headersOffset,
             int headersLength,
             int payloadOffset,
             int payloadLength) {
-        int size = RecordFormat.length(subject.name.length(), headersLength, payloadLength);
-        if (!tail.fits(size) && flushed < length) {
-            flush();
+        int size = RecordFormat.length(subject.length(), headersLength, payloadLength);
+        boolean written = size > LARGE_RECORD
+                && flush()
+                && writeLarge(
+                        RecordFormat.head(
+                                sequence,
+                                timestampNanos,
+                                subject,
+                                source,
+                                headersOffset,
+                                headersLength,
+                                payloadOffset,
+                                payloadLength,
+                                crc),
+                        ByteBuffer.wrap(source, payloadOffset, payloadLength));
+        if (!written) {
+            if (!tail.fits(size)) {
+                flush();
+            }
+            int at = tail.reserve(size, flushed);
+            RecordFormat.write(
+                    tail.bytes(),
+                    at,
+                    sequence,
+                    timestampNanos,
+                    subject,
+                    source,
+                    headersOffset,
+                    headersLength,
+                    payloadOffset,
+                    payloadLength,
+                    crc);
         }
-        int at = tail.reserve(size, flushed);
-        RecordFormat.write(
-                tail.bytes(),
-                at,
-                sequence,
-                timestampNanos,
-                subject.name,
-                source,
-                headersOffset,
-                headersLength,
-                payloadOffset,
-                payloadLength,
-                crc);
-        if (count == positions.length) {
-            positions = Arrays.copyOf(positions, count * 2);
-        }
-        positions[count] = length << 1 | (headersLength > 0 ? 1 : 0);
+        note(sequence, length, headersLength > 0, subject);
         length += size;
+    }
+
+    /** Adds a record to the index, which is still in memory. */
+    void note(long sequence, int position, boolean headers, String subject) {
+        ((BlockIndex) index).add((int) (sequence - base), position << 1 | (headers ? 1 : 0), subject);
+    }
+
+    /** Writes a record behind all that is flushed; false when the disk refuses it. */
+    private boolean writeLarge(byte[] head, ByteBuffer payload) {
+        int end = flushed + head.length + payload.remaining();
+        try {
+            DiskFile file = context.handles.get(path, true);
+            file.writeFully(ByteBuffer.wrap(head), flushed);
+            file.writeFully(payload, (long) flushed + head.length);
+        } catch (IOException e) {
+            context.events.writeFailed(path.toString(), e);
+            return false;
+        }
+        flushed = end;
+        unforced = true;
+        tail.restart(end);
+        return true;
     }
 
     /** Writes what is gathered; what the disk refuses stays in memory and is tried again. */
@@ -161,8 +257,81 @@ final class FileBlock extends Block {
         return length - flushed;
     }
 
+    private int location(int ordinal) {
+        try {
+            return index.location(ordinal);
+        } catch (UnreadableIndexException e) {
+            return recover(e).location(ordinal);
+        }
+    }
+
+    @Override
+    protected int deltaAt(int ordinal) {
+        try {
+            return index.delta(ordinal);
+        } catch (UnreadableIndexException e) {
+            return recover(e).delta(ordinal);
+        }
+    }
+
+    @Override
+    protected int ceilingOf(int delta) {
+        try {
+            return index.ceiling(delta);
+        } catch (UnreadableIndexException e) {
+            return recover(e).ceiling(delta);
+        }
+    }
+
+    @Override
+    public int subjectNumber(int ordinal) {
+        try {
+            return index.subjectNumber(ordinal);
+        } catch (UnreadableIndexException e) {
+            return recover(e).subjectNumber(ordinal);
+        }
+    }
+
+    @Override
+    public String subjectAt(int ordinal) {
+        try {
+            return index.subject(ordinal);
+        } catch (UnreadableIndexException e) {
+            return recover(e).subject(ordinal);
+        }
+    }
+
+    @Override
+    public boolean hasSubject(int ordinal, String name) {
+        try {
+            return index.hasSubject(ordinal, name);
+        } catch (UnreadableIndexException e) {
+            return recover(e).hasSubject(ordinal, name);
+        }
+    }
+
+    @Override
+    public long numbering() {
+        return numbering;
+    }
+
+    /** Replaces a damaged index, and answers a copy in memory to repeat the read with. */
+    private SegmentIndex recover(UnreadableIndexException failure) {
+        if (!failure.damaged()) {
+            throw store.readFailures.failed(this, ReadFailures.INDEX, failure.getCause());
+        }
+        store.requireDirectory();
+        context.events.damaged(indexPath.toString(), 0, failure.getCause().getMessage() + "; the index is read anew");
+        return reloadIndex();
+    }
+
+    /** Verifies the whole index file, and rebuilds it when it is damaged. */
+    BlockIndex reloadIndex() {
+        return store.reloadIndex(this);
+    }
+
     private int position(int ordinal) {
-        return positions[ordinal] >>> 1;
+        return location(ordinal) >>> 1;
     }
 
     private int recordLength(int ordinal) {
@@ -171,8 +340,7 @@ final class FileBlock extends Block {
 
     @Override
     public long sizeAt(int ordinal) {
-        require();
-        return sizeOf(recordLength(ordinal), (positions[ordinal] & 1) != 0);
+        return sizeOf(recordLength(ordinal), (location(ordinal) & 1) != 0);
     }
 
     static long sizeOf(int recordLength, boolean headers) {
@@ -181,7 +349,6 @@ final class FileBlock extends Block {
 
     @Override
     public long timestampAt(int ordinal) {
-        require();
         int position = position(ordinal);
         TailBuffer memory = tail;
         if (memory != null && memory.holds(position)) {
@@ -204,17 +371,43 @@ final class FileBlock extends Block {
 
     @Override
     public StoredMessage messageAt(int ordinal) {
-        require();
         int position = position(ordinal);
-        Subject subject = subjects[ordinal];
         TailBuffer memory = tail;
         if (memory != null && memory.holds(position)) {
-            return RecordFormat.message(
-                    memory.bytesAt(position), memory.offset(position), subject == null ? "" : subject.name);
+            return RecordFormat.message(memory.bytesAt(position), memory.offset(position));
+        }
+        int size = recordLength(ordinal);
+        StoredMessage large =
+                size > LARGE_RECORD && !context.windows.has(this, position, size) ? readLarge(ordinal) : null;
+        if (large != null) {
+            return large;
         }
         int at = readSound(ordinal);
         byte[] bytes = context.windows.bytes();
-        return RecordFormat.message(bytes, at, subject == null ? RecordFormat.subject(bytes, at) : subject.name);
+        // After a crash the file may have an erasure that the log has yet to bring again.
+        String subject = RecordFormat.erased(bytes, at) ? subjectAt(ordinal) : null;
+        return subject == null ? RecordFormat.message(bytes, at) : RecordFormat.message(bytes, at, subject);
+    }
+
+    /** Null when anything is wrong; the ordinary read then tells what. */
+    private StoredMessage readLarge(int ordinal) {
+        try {
+            StoredMessage message = RecordFormat.readLarge(
+                    context.handles.get(path, false), position(ordinal), recordLength(ordinal), crc);
+            store.readFailures.succeeded(this, ordinal);
+            return message != null && message.sequence() == sequenceAt(ordinal) ? message : null;
+        } catch (IOException e) {
+            return null;
+        }
+    }
+
+    boolean isInTail(int ordinal) {
+        return tail != null && tail.holds(position(ordinal));
+    }
+
+    /** Whether the record can be read without the segment file. */
+    boolean isInMemory(int ordinal) {
+        return isInTail(ordinal) || context.windows.has(this, position(ordinal), recordLength(ordinal));
     }
 
     /** Reads a record from the file and verifies it; answers its offset in the window. */
@@ -232,13 +425,11 @@ final class FileBlock extends Block {
 
     /** Whether a record can be read neither from memory nor from the file. Reports nothing. */
     boolean isDamaged(int ordinal) {
-        require();
-        return (tail == null || !tail.holds(position(ordinal))) && read(ordinal) < 0;
+        return !isInTail(ordinal) && read(ordinal) < 0;
     }
 
     /** The record's offset in the window, or {@link #MISMATCH} or {@link #CUT}. */
     private int read(int ordinal) {
-        require();
         int size = recordLength(ordinal);
         try {
             int at = context.windows.read(this, position(ordinal), size);
@@ -256,7 +447,6 @@ final class FileBlock extends Block {
 
     @Override
     public void erase(int ordinal) {
-        require();
         store.noteErased(sequenceAt(ordinal));
         if (packed) {
             erasing = true;
@@ -298,26 +488,12 @@ final class FileBlock extends Block {
 
     private void erased(int ordinal) {
         if (erasedMeanwhile != null) {
-            erasedMeanwhile.add(ordinal);
+            erasedMeanwhile.add(sequenceAt(ordinal));
         }
     }
 
     @Override
-    public void require() {
-        indexUsed = true;
-        if (subjects == null) {
-            store.loadIndex(this);
-        }
-    }
-
-    void dropIndex() {
-        subjects = null;
-        positions = null;
-        deltas = null;
-    }
-
-    /** Memory of the index, near enough. */
-    long indexBytes() {
-        return count * 8L + 64;
+    protected long ownBytes() {
+        return OBJECT_BYTES + index.memoryBytes() + (tail == null ? 0 : tail.memoryBytes());
     }
 }

@@ -4,12 +4,15 @@ import io.penstock.storage.StreamStore;
 import io.penstock.storage.disk.DiskFile;
 import io.penstock.storage.segment.BlockIndex;
 import io.penstock.storage.segment.Manifest;
-import io.penstock.storage.subject.Subject;
+import io.penstock.storage.segment.SegmentIndex;
+import io.penstock.storage.subject.FrozenSubjects;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * A frozen state of a file store on its way to the disk. Filled on the loop, written by one other thread, settled on the
@@ -26,32 +29,37 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
         FAILED
     }
 
-    private record Frozen(
-            FileBlock block, Manifest.BlockEntry entry, Subject[] subjects, int[] positions, int[] deltas) {}
+    /**
+     * @param index the block's index while its file is not durable, otherwise null
+     * @param snapshot that index when it has no file yet, otherwise null
+     */
+    private record Frozen(FileBlock block, Manifest.BlockEntry entry, SegmentIndex index, BlockIndex snapshot) {}
+
+    /** An index file that this checkpoint made durable, for the index that the block had. */
+    private record Indexed(FileBlock block, SegmentIndex before, SegmentIndex after) {}
 
     private final FileStreamStore store;
     private final StoreContext context;
-    private final long generation;
     private final List<Frozen> frozen = new ArrayList<>();
     private final List<FileBlock> forcing = new ArrayList<>();
     private List<Compaction> compactions = List.of();
     private List<Compaction> packings = List.of();
     private List<Path> gone = List.of();
-    private long appliedIndex;
-    private byte[] attachment = {};
-    private long lastSequence;
-    private long lastTimestamp;
-    private long nextBlock;
+
+    /** The manifest without attachment and segments. */
+    private Manifest head;
+
+    private Supplier<byte[]> attachment;
+    private FrozenSubjects subjects;
 
     /** Index files written by this checkpoint. Handed over with progress. */
-    private final List<FileBlock> indexed = new ArrayList<>();
+    private final List<Indexed> indexed = new ArrayList<>();
 
     private volatile Progress progress = Progress.PENDING;
 
-    FileCheckpoint(FileStreamStore store, long generation) {
+    FileCheckpoint(FileStreamStore store) {
         this.store = store;
         this.context = store.context;
-        this.generation = generation;
     }
 
     /** Loop: takes a block as it is now. */
@@ -59,9 +67,6 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
         if (block.unforced) {
             block.unforced = false;
             forcing.add(block);
-        }
-        if (block.deleted != null) {
-            block.deletedShared = true;
         }
         if (block.sealed && block.tail != null) {
             block.tail = null;
@@ -79,15 +84,10 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
                 block.sealed,
                 block.packedBytes,
                 block.erasing,
-                block.deleted,
+                block.shareDeleted(),
                 new byte[0]);
-        boolean needsIndex = !block.indexed;
-        frozen.add(new Frozen(
-                block,
-                entry,
-                needsIndex ? block.subjects : null,
-                needsIndex ? block.positions : null,
-                needsIndex ? block.deltas : null));
+        SegmentIndex index = block.indexed ? null : block.index();
+        frozen.add(new Frozen(block, entry, index, index instanceof BlockIndex inMemory ? inMemory.snapshot() : null));
     }
 
     void compactions(List<Compaction> chosen) {
@@ -107,13 +107,11 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
     }
 
     /** Loop: the rest of the state. */
-    void begin(long index, byte[] stateMachine, long next, List<Path> goneFiles) {
-        appliedIndex = index;
+    void begin(Manifest manifest, Supplier<byte[]> stateMachine, FrozenSubjects frozenSubjects, List<Path> goneFiles) {
+        head = manifest;
         attachment = stateMachine;
-        nextBlock = next;
+        subjects = frozenSubjects;
         gone = goneFiles;
-        lastSequence = store.last;
-        lastTimestamp = store.lastTimestamp;
     }
 
     boolean unfinished() {
@@ -128,8 +126,12 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
     }
 
     private void writeUnlessGone() throws IOException {
-        if (store.deleted) {
+        if (store.deleted || progress == Progress.DONE) {
             return;
+        }
+        if (progress == Progress.FAILED) {
+            throw new IOException(
+                    "this checkpoint of " + store.directory + " has failed; the next one makes up for it");
         }
         try {
             writeAll();
@@ -139,15 +141,17 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
             if (!store.deleted) {
                 throw e;
             }
+        } finally {
+            // An idle store keeps this object until its next checkpoint.
+            attachment = null;
+            subjects = null;
+            frozen.clear();
         }
     }
 
     private void writeAll() throws IOException {
         for (FileBlock block : forcing) {
-            // A file of its own: the loop may close its handle at any time.
-            try (DiskFile file = context.disk.openRead(block.path)) {
-                file.force();
-            }
+            force(block.path);
         }
         List<Manifest.BlockEntry> entries = new ArrayList<>();
         for (Frozen each : frozen) {
@@ -156,24 +160,14 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
         for (Compaction compaction : compactions) {
             compaction.run();
         }
-        byte[] manifest = new Manifest(
-                        generation,
-                        store.incarnation,
-                        store.account,
-                        store.stream,
-                        appliedIndex,
-                        attachment,
-                        lastSequence,
-                        lastTimestamp,
-                        nextBlock,
-                        entries)
-                .encode();
-        writeForced(store.directory.resolve(Manifest.COPY + Manifest.TEMPORARY), manifest);
-        writeForced(store.directory.resolve(Manifest.NAME + Manifest.TEMPORARY), manifest);
+        subjects.write();
+        byte[][] manifest = head.with(attachment.get(), entries).encodeParts();
+        context.disk.writeForced(store.directory.resolve(Manifest.COPY + Manifest.TEMPORARY), manifest);
+        context.disk.writeForced(store.directory.resolve(Manifest.NAME + Manifest.TEMPORARY), manifest);
         rename(Manifest.COPY);
         rename(Manifest.NAME);
         context.disk.forceDirectory(store.directory);
-        store.checkpointIndex = appliedIndex;
+        store.checkpointIndex = head.appliedIndex();
         store.home.checkpointed(store);
         for (Path path : gone) {
             if (context.disk.exists(path)) {
@@ -213,23 +207,31 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
 
     private Manifest.BlockEntry withIndex(Frozen each) throws IOException {
         Manifest.BlockEntry entry = each.entry;
-        if (each.subjects == null) {
+        if (each.index == null) {
             return entry;
         }
-        byte[] index = BlockIndex.encode(
-                store.incarnation, entry.id(), entry.count(), each.subjects, each.positions, each.deltas);
-        if (entry.sealed()) {
-            writeForced(each.block.indexPath, index);
-            indexed.add(each.block);
+        if (each.snapshot == null) {
+            try {
+                force(each.block.indexPath);
+            } catch (NoSuchFileException e) {
+                // The next read of it reports that, and makes it anew.
+                return entry;
+            }
+            indexed.add(new Indexed(each.block, each.index, each.index));
             return entry;
         }
-        return entry.with(index);
+        byte[] index = each.snapshot.encode(store.incarnation, entry.id());
+        if (!entry.sealed()) {
+            return entry.with(index);
+        }
+        context.disk.writeForced(each.block.indexPath, index);
+        indexed.add(new Indexed(each.block, each.index, each.block.paged(index)));
+        return entry;
     }
 
-    private void writeForced(Path path, byte[] bytes) throws IOException {
-        try (DiskFile file = context.disk.open(path)) {
-            file.truncate(0);
-            file.writeFully(ByteBuffer.wrap(bytes), 0);
+    /** With a file of its own: the loop may close its handle at any time. */
+    private void force(Path path) throws IOException {
+        try (DiskFile file = context.disk.openRead(path)) {
             file.force();
         }
     }
@@ -241,10 +243,13 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
     /** Loop, once {@link #write} has ended or will never run: takes over what it did. */
     void settle() {
         if (progress == Progress.DONE) {
-            for (FileBlock block : indexed) {
-                block.indexed = true;
-                if (store.blocks.contains(block)) {
-                    context.indexes.add(block);
+            for (Indexed each : indexed) {
+                if (each.block.index() == each.before) {
+                    each.block.indexed = true;
+                    if (each.after != each.before) {
+                        each.block.index(each.after);
+                        store.blocks.recount(each.block);
+                    }
                 }
             }
             compactions.forEach(Compaction::settle);

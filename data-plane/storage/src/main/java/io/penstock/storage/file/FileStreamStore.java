@@ -2,32 +2,44 @@ package io.penstock.storage.file;
 
 import io.penstock.storage.CorruptRecordException;
 import io.penstock.storage.FrozenMessages;
+import io.penstock.storage.ReadFailedException;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.block.Block;
 import io.penstock.storage.block.BlockStore;
+import io.penstock.storage.segment.BlockIndex;
 import io.penstock.storage.segment.Manifest;
 import io.penstock.storage.segment.RecordFormat;
-import io.penstock.storage.subject.Subject;
+import io.penstock.storage.subject.FrozenSubjects;
+import io.penstock.storage.subject.RunFiles;
+import io.penstock.storage.subject.RunList;
+import io.penstock.storage.subject.SubjectLevels;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
 /**
  * The messages of a stream in segment files of one directory: {@code <number>.seg} with the records, {@code <number>.idx}
- * beside each sealed one, {@code manifest} and {@code manifest.copy}. Owned by the loop.
+ * beside each sealed one, {@code manifest}, {@code manifest.copy} and the {@link RunFiles} of a large subject index. Owned by the loop.
  */
 public final class FileStreamStore extends BlockStore {
     /** Bytes the disk may refuse before appending fails; the log should have stopped long before. */
     private static final int MAX_UNFLUSHED = 64 << 20;
 
+    /** Heap of a file store beyond that of any store, roughly. */
+    private static final int OBJECT_BYTES = 1024;
+
     /** Where the store's directory is kept. */
     public interface Home {
         /** The store has a checkpoint on disk. Any thread. */
         void checkpointed(FileStreamStore store);
+
+        /** The attachment in the store's manifest; empty when it has none. */
+        byte[] attachment(FileStreamStore store) throws IOException;
 
         /** The store gives up its directory, which stays. */
         void closed(FileStreamStore store);
@@ -74,7 +86,12 @@ public final class FileStreamStore extends BlockStore {
     private boolean packingLeft;
 
     private FileCheckpoint checkpoint;
+
+    /** Null once it was handed out or a checkpoint has begun: it may be large. */
     private byte[] attachment = {};
+
+    /** Bytes of the tail buffer that the node's budget knows of. */
+    private long chargedTail;
 
     /** Written by the thread that writes checkpoints. */
     volatile long checkpointIndex;
@@ -87,7 +104,10 @@ public final class FileStreamStore extends BlockStore {
 
     public FileStreamStore(
             StoreContext context, Path directory, String account, String stream, long incarnation, Home home) {
-        super(context.options.listedMessages());
+        super(
+                context.options.listedMessages(),
+                new SubjectLevels(
+                        new RunFiles(context.disk, directory, context.memory, context.events), context.handles));
         this.context = context;
         this.directory = directory;
         this.account = account;
@@ -105,50 +125,80 @@ public final class FileStreamStore extends BlockStore {
         checkpointIndex = manifest.appliedIndex();
         last = manifest.lastSequence();
         lastTimestamp = manifest.lastTimestamp();
-        boolean rebuilt = false;
-        for (Manifest.BlockEntry entry : manifest.blocks()) {
-            FileBlock block = BlockLoader.restore(this, entry);
-            blocks.add(block);
-            messages += block.live;
-            bytes += block.liveBytes;
-            context.usedBytes.add(block.fileBytes());
-            rebuilt |= block.erasing;
-            rebuilt |= BlockLoader.load(this, block, entry.index());
-            countSubjects(block);
-            if (block.sealed && block.indexed) {
-                context.indexes.add(block);
-            }
-            if (!block.sealed) {
-                active = block;
-            }
-        }
-        first = messages == 0 ? last + 1 : search.nextLive(0);
-        if (heal || rebuilt) {
+        if (heal) {
             touch();
         }
-    }
-
-    private void countSubjects(FileBlock block) {
-        for (int i = block.nextLive(0); i < block.count; i = block.nextLive(i + 1)) {
-            Subject subject = block.subjects[i];
-            if (subject != null) {
-                subject.add(block.sequenceAt(i));
+        try {
+            for (Manifest.BlockEntry entry : manifest.blocks()) {
+                restoreBlock(entry);
             }
+            first = messages == 0 ? last + 1 : blocks.nextLive(0);
+            subjects.restore(stamp(checkpointIndex));
+        } catch (IOException | RuntimeException e) {
+            releaseBlocks();
+            throw e;
         }
     }
 
-    /** Brings the index of a sealed block back into memory. */
-    void loadIndex(FileBlock block) {
+    private RunList.Stamp stamp(long appliedIndex) {
+        return new RunList.Stamp(incarnation, generation, appliedIndex, last, messages);
+    }
+
+    private void restoreBlock(Manifest.BlockEntry entry) throws IOException {
+        FileBlock block = BlockLoader.restore(this, entry);
+        blocks.add(block);
+        messages += block.live;
+        bytes += block.liveBytes;
+        context.usedBytes.add(block.fileBytes());
+        boolean sound = entry.index().length > 0
+                ? BlockLoader.useEmbeddedIndex(this, block, entry.index())
+                : BlockLoader.useIndexFile(this, block, context.disk.readAll(block.indexPath));
+        if (!sound) {
+            BlockLoader.rebuildIndex(this, block);
+        }
+        if (!sound || block.erasing) {
+            touch();
+        }
+        if (BlockLoader.holdsUnknownSubject(block, block.index())) {
+            subjects.invalidate();
+        }
+        if (!block.sealed) {
+            active = block;
+        }
+    }
+
+    /** Verifies the index file of a sealed block and rebuilds it when it is damaged; answers a copy in memory. */
+    BlockIndex reloadIndex(FileBlock block) {
         try {
-            if (BlockLoader.load(this, block, new byte[0])) {
+            byte[] encoded = context.disk.readAll(block.indexPath);
+            BlockIndex index = BlockIndex.decode(encoded, incarnation, block.id, block.count);
+            if (index == null) {
+                requireDirectory();
+                index = BlockLoader.rebuildIndex(this, block);
                 touch();
+                if (BlockLoader.holdsUnknownSubject(block, index)) {
+                    subjects.invalidate();
+                }
             } else {
-                context.indexes.add(block);
+                block.index(block.paged(encoded));
             }
+            blocks.recount(block);
             readFailures.succeeded(block, ReadFailures.INDEX);
+            return index;
         } catch (IOException e) {
             throw readFailures.failed(block, ReadFailures.INDEX, e);
         }
+    }
+
+    @Override
+    public Runnable prefetch(long sequence) {
+        Block block = blockOf(sequence);
+        return block == null ? null : Prefetch.of(context, (FileBlock) block, sequence);
+    }
+
+    @Override
+    public long memoryBytes() {
+        return OBJECT_BYTES + super.memoryBytes();
     }
 
     @Override
@@ -179,6 +229,7 @@ public final class FileStreamStore extends BlockStore {
         if (active != null
                 && active.count > 0
                 && (active.length + (long) size > context.options.segmentBytes()
+                        || active.index().encodedBytes() >= FileBlock.MOST_INDEX_BYTES
                         || sequence - active.base >= Block.MAX_SPAN)) {
             seal();
         }
@@ -198,10 +249,10 @@ public final class FileStreamStore extends BlockStore {
         sealing.sealed = true;
         active = null;
         if (sealing.live == 0) {
-            blocks.remove(sealing);
-            dropped(sealing);
+            dropped(blocks.removeLast());
         } else if (sealing.unflushed() == 0) {
             sealing.tail = null;
+            sealing.writeIndex();
         }
     }
 
@@ -215,7 +266,7 @@ public final class FileStreamStore extends BlockStore {
             Block block,
             long sequence,
             long timestampNanos,
-            Subject subject,
+            String subject,
             byte[] source,
             int headersOffset,
             int headersLength,
@@ -242,9 +293,7 @@ public final class FileStreamStore extends BlockStore {
             active = null;
         }
         readFailures.dropped(dropping);
-        context.windows.invalidate(dropping);
-        context.indexes.remove(dropping);
-        context.handles.close(dropping.path);
+        dropping.release();
         context.usedBytes.add(-dropping.fileBytes());
         if (dropping.erasing) {
             shredding.add(dropping.path);
@@ -307,36 +356,86 @@ public final class FileStreamStore extends BlockStore {
 
     @Override
     public byte[] checkpointAttachment() {
-        return attachment;
+        byte[] restored = attachment;
+        attachment = null;
+        try {
+            return restored != null ? restored : home.attachment(this);
+        } catch (IOException e) {
+            throw new ReadFailedException(directory.resolve(Manifest.NAME).toString(), e);
+        }
     }
 
     @Override
     public boolean dirty() {
-        return super.dirty() || packingLeft || (checkpoint != null && (checkpoint.unfinished() || checkpoint.packed()));
+        return super.dirty()
+                || packingLeft
+                || subjects.needsCheckpoint()
+                || (checkpoint != null && (checkpoint.unfinished() || checkpoint.packed()));
     }
 
     @Override
     public Checkpoint beginCheckpoint(long appliedIndex, byte[] newAttachment) {
+        return beginCheckpoint(appliedIndex, () -> newAttachment);
+    }
+
+    @Override
+    public Checkpoint beginCheckpoint(long appliedIndex, Supplier<byte[]> newAttachment) {
         settleCheckpoint();
-        FileCheckpoint next = new FileCheckpoint(this, ++generation);
+        FileCheckpoint next = new FileCheckpoint(this);
+        generation++;
         for (Block block : blocks) {
             FileBlock file = (FileBlock) block;
             if (!file.flush()) {
                 throw new StorageException("cannot write " + file.path + " for a checkpoint");
             }
-            next.freeze(file);
         }
+        for (Block block : blocks) {
+            next.freeze((FileBlock) block);
+            blocks.recount(block);
+        }
+        trimTail();
+        FrozenSubjects frozenSubjects = subjects.freeze(stamp(appliedIndex));
+        gone.addAll(frozenSubjects.obsolete());
         List<Compaction> compactions = Compaction.choose(this);
         Packing packing = Packing.choose(this, compactions);
         next.compactions(compactions);
         next.packings(packing.chosen());
         packingLeft = packing.more();
-        next.begin(appliedIndex, newAttachment, nextBlock, gone);
-        attachment = newAttachment;
+        next.begin(
+                new Manifest(
+                        generation,
+                        incarnation,
+                        account,
+                        stream,
+                        appliedIndex,
+                        new byte[0],
+                        last,
+                        lastTimestamp,
+                        nextBlock,
+                        List.of()),
+                newAttachment,
+                frozenSubjects,
+                gone);
+        attachment = null;
         gone = new ArrayList<>();
         checkpoint = next;
         clean();
         return next;
+    }
+
+    /** Keeps a large tail buffer, all of which is written, only while the node's budget has room for it. */
+    private void trimTail() {
+        boolean large = active != null && active.tail.isLarge();
+        chargeTail(large ? active.tail.memoryBytes() : 0);
+        if (large && context.memory.tails().exceeded()) {
+            active.tail = new TailBuffer(context.options.tailBytes(), active.length);
+            chargeTail(0);
+        }
+    }
+
+    private void chargeTail(long now) {
+        context.memory.tails().change(chargedTail, now);
+        chargedTail = now;
     }
 
     /** Takes the outcome of the checkpoint before: what it made durable, or what is to be done again. */
@@ -355,7 +454,6 @@ public final class FileStreamStore extends BlockStore {
         context.usedBytes.add(replacement.fileBytes());
         if (replacement.live > 0) {
             blocks.add(at, replacement);
-            context.indexes.add(replacement);
         } else {
             dropped(replacement);
         }
@@ -377,9 +475,8 @@ public final class FileStreamStore extends BlockStore {
         for (Block block : List.copyOf(blocks)) {
             FileBlock file = (FileBlock) block;
             file.flush();
-            file.require();
             for (int i = file.nextLive(0); i < file.count; i = file.nextLive(i + 1)) {
-                if (file.tail == null || !file.tail.holds(file.positions[i] >>> 1)) {
+                if (!file.isInTail(i)) {
                     try {
                         file.readSound(i);
                     } catch (CorruptRecordException e) {
@@ -462,11 +559,11 @@ public final class FileStreamStore extends BlockStore {
 
     private void releaseBlocks() {
         closed = true;
+        subjects.close();
+        chargeTail(0);
         for (Block block : blocks) {
             FileBlock file = (FileBlock) block;
-            context.windows.invalidate(file);
-            context.indexes.remove(file);
-            context.handles.close(file.path);
+            file.release();
             context.usedBytes.add(-file.fileBytes());
         }
     }

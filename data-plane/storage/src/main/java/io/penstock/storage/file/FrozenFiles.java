@@ -51,10 +51,7 @@ final class FrozenFiles implements FrozenMessages {
         this.state = store.state();
         for (Block block : blocks) {
             FileBlock source = (FileBlock) block;
-            if (block.deleted != null) {
-                block.deletedShared = true;
-            }
-            parts.add(new Part(source.path, source.length, block.count, block.deleted));
+            parts.add(new Part(source.path, source.length, block.count, block.shareDeleted()));
         }
         left = parts.iterator();
     }
@@ -113,7 +110,7 @@ final class FrozenFiles implements FrozenMessages {
                         && !store.erasedWhileRead.contains(RecordFormat.sequence(window, at));
                 ordinal++;
                 position += length;
-                return shown ? RecordFormat.message(window, at, RecordFormat.subject(window, at)) : null;
+                return shown ? RecordFormat.message(window, at) : null;
             }
             if (tries == TRIES) {
                 throw new IOException(part.path() + " is damaged at offset " + position);

@@ -46,7 +46,7 @@ final class ReadFailures {
             int ordinal = failures.remove(block).ordinal;
             try {
                 if (ordinal == INDEX) {
-                    block.require();
+                    block.reloadIndex();
                 } else if (block.isLive(ordinal)) {
                     var _ = block.isDamaged(ordinal);
                 }

@@ -1,12 +1,12 @@
 package io.penstock.storage.file;
 
 import io.penstock.storage.StorageListener;
+import io.penstock.storage.cache.IndexMemory;
 import io.penstock.storage.disk.Disk;
 import io.penstock.storage.disk.DiskFile;
 import io.penstock.storage.segment.FileHandles;
 import io.penstock.storage.segment.SegmentFiles;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -18,19 +18,19 @@ public final class StoreContext {
     public final StorageListener events;
     public final FileHandles handles;
     final ReadWindows windows;
-    final IndexCache indexes;
+    final IndexMemory memory;
     public final LongAdder usedBytes = new LongAdder();
 
     /** Bytes of segments chosen to be compressed since the last round of checkpoints ended. Any thread. */
     public final AtomicLong packedInRound = new AtomicLong();
 
-    public StoreContext(Disk disk, FileOptions options, long indexBytes, StorageListener events) {
+    public StoreContext(Disk disk, FileOptions options, IndexMemory memory, StorageListener events) {
         this.disk = disk;
         this.options = options;
         this.events = events;
         this.handles = new FileHandles(disk, events, options.openFiles());
-        this.windows = new ReadWindows(handles);
-        this.indexes = new IndexCache(indexBytes);
+        this.windows = new ReadWindows(handles, memory.windows());
+        this.memory = memory;
     }
 
     /** Opens a segment for one thread to read. */
@@ -38,15 +38,9 @@ public final class StoreContext {
         return SegmentFiles.openRead(disk, path, events);
     }
 
-    /** Reads a whole file; null when it is missing. */
-    public byte[] readFile(Path path) throws IOException {
-        if (!disk.exists(path)) {
-            return null;
-        }
-        try (var file = disk.openRead(path)) {
-            byte[] bytes = new byte[Math.toIntExact(file.size())];
-            file.readFully(ByteBuffer.wrap(bytes), 0);
-            return bytes;
-        }
+    /** Closes the files and gives the buffers back. */
+    public void close() {
+        handles.closeAll();
+        windows.release();
     }
 }

@@ -12,7 +12,7 @@ final class TailBuffer {
     private static final int FIRST_BYTES = 4096;
 
     private final int mostBytes;
-    private byte[] current = new byte[FIRST_BYTES];
+    private byte[] current = {};
 
     /** Position in the segment of the current piece, and bytes in it. */
     private int start;
@@ -29,7 +29,7 @@ final class TailBuffer {
     }
 
     boolean fits(int size) {
-        return current.length - used >= size;
+        return Math.max(FIRST_BYTES, current.length) - used >= size;
     }
 
     byte[] bytes() {
@@ -47,8 +47,9 @@ final class TailBuffer {
             int needed = Math.addExact(size, unflushed);
             // Above the bound only while the disk takes nothing, or for one large record.
             int wanted = Math.max(
-                    Math.min(mostBytes, current.length * 2), unflushed > mostBytes ? needed + needed / 2 : needed);
-            byte[] next = new byte[wanted];
+                    Math.min(mostBytes, Math.max(FIRST_BYTES, current.length) * 2),
+                    unflushed > mostBytes ? needed + needed / 2 : needed);
+            byte[] next = older.length == wanted ? older : new byte[wanted];
             int keepFrom = used - unflushed;
             System.arraycopy(current, keepFrom, next, 0, unflushed);
             older = current;
@@ -57,6 +58,8 @@ final class TailBuffer {
             current = next;
             start += keepFrom;
             used = unflushed;
+        } else if (current.length - used < size) {
+            current = Arrays.copyOf(current, Math.min(FIRST_BYTES, 2 * (used + size)));
         }
         int at = used;
         used += size;
@@ -87,15 +90,19 @@ final class TailBuffer {
         }
     }
 
-    /** Gives memory back once all is written; later records begin at {@code position}. */
-    void shrink(int position) {
-        if (current.length > FIRST_BYTES) {
-            current = new byte[FIRST_BYTES];
-        }
-        older = new byte[0];
+    /** Forgets what is here, all of which is written; later records begin at {@code position}. */
+    void restart(int position) {
         olderUsed = 0;
         start = position;
         used = 0;
-        Arrays.fill(current, (byte) 0);
+    }
+
+    long memoryBytes() {
+        return 64L + current.length + older.length;
+    }
+
+    /** Whether it has outgrown what a quiet stream needs. */
+    boolean isLarge() {
+        return current.length > FIRST_BYTES;
     }
 }

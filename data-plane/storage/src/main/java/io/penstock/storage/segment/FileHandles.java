@@ -9,7 +9,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** Open segment files, the least used closed when there are too many. Owned by the loop. */
+/** Open segment and index files, the least used closed when there are too many. Owned by the loop. */
 public final class FileHandles {
     private static final int UNPACKED = 16;
 
@@ -32,14 +32,24 @@ public final class FileHandles {
             if (!create && !disk.exists(path)) {
                 throw new java.nio.file.NoSuchFileException(path.toString());
             }
-            file = SegmentFiles.open(disk, path, events, unpacked);
-            open.put(path, file);
-            if (open.size() > most) {
-                Iterator<DiskFile> eldest = open.values().iterator();
-                DiskFile closing = eldest.next();
-                eldest.remove();
-                closing.close();
-            }
+            file = keep(path, SegmentFiles.open(disk, path, events, unpacked));
+        }
+        return file;
+    }
+
+    /** An open index file, which is only read. */
+    public DiskFile getIndex(Path path) throws IOException {
+        DiskFile file = open.get(path);
+        return file != null ? file : keep(path, disk.openRead(path));
+    }
+
+    private DiskFile keep(Path path, DiskFile file) throws IOException {
+        open.put(path, file);
+        if (open.size() > most) {
+            Iterator<DiskFile> eldest = open.values().iterator();
+            DiskFile closing = eldest.next();
+            eldest.remove();
+            closing.close();
         }
         return file;
     }

@@ -4,6 +4,7 @@ import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.zip.CRC32C;
 
 /**
  * A checkpoint of a file store: which segments, how far each counts, what is deleted in them, and the state machine's
@@ -115,13 +116,17 @@ public record Manifest(
     }
 
     public Manifest with(List<BlockEntry> newBlocks) {
+        return with(attachment, newBlocks);
+    }
+
+    public Manifest with(byte[] newAttachment, List<BlockEntry> newBlocks) {
         return new Manifest(
                 generation,
                 incarnation,
                 account,
                 stream,
                 appliedIndex,
-                attachment,
+                newAttachment,
                 lastSequence,
                 lastTimestamp,
                 nextBlock,
@@ -129,13 +134,24 @@ public record Manifest(
     }
 
     public byte[] encode() {
+        ByteWriter out = new ByteWriter(1024);
+        for (byte[] part : encodeParts()) {
+            out.raw(part, 0, part.length);
+        }
+        return out.toBytes();
+    }
+
+    /** The file's bytes in order. The attachment, which may be large, is a part by itself and is not copied. */
+    public byte[][] encodeParts() {
         boolean packed = blocks.stream().anyMatch(BlockEntry::isPacked);
         ByteWriter out = new ByteWriter(1024);
         out.int32(MAGIC)
                 .int32(packed ? VERSION_PACKED : VERSION)
                 .int64(generation)
                 .int64(incarnation);
-        out.text32(account).text32(stream).int64(appliedIndex).block32(attachment);
+        out.text32(account).text32(stream).int64(appliedIndex).int32(attachment.length);
+        byte[] head = out.toBytes();
+        out.clear();
         out.int64(lastSequence).int64(lastTimestamp).int64(nextBlock).int32(blocks.size());
         for (BlockEntry block : blocks) {
             out.int64(block.id).int64(block.base).int64(block.last);
@@ -153,7 +169,11 @@ public record Manifest(
             }
             out.block32(block.index);
         }
-        return out.toBytesWithChecksum();
+        CRC32C crc = new CRC32C();
+        crc.update(head);
+        crc.update(attachment);
+        crc.update(out.array(), 0, out.length());
+        return new byte[][] {head, attachment, out.int32((int) crc.getValue()).toBytes()};
     }
 
     /** Decodes; null when it is damaged. */

@@ -2,6 +2,9 @@ package io.penstock.storage.segment;
 
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.codec.Bytes;
+import io.penstock.storage.disk.DiskFile;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
@@ -40,6 +43,9 @@ public final class RecordFormat {
     private static final int VERSION = 1;
     private static final int ERASED = 1;
 
+    /** Bytes that hold the subject and headers of most records. */
+    private static final int USUAL_HEAD = 1024;
+
     private RecordFormat() {}
 
     public static int length(int subjectLength, int headersLength, int payloadLength) {
@@ -58,20 +64,76 @@ public final class RecordFormat {
             int payloadOffset,
             int payloadLength,
             CRC32C crc) {
-        int length = length(subject.length(), headersLength, payloadLength);
-        Bytes.putInt(target, at, length);
+        int payload = writeHead(
+                target, at, sequence, timestampNanos, subject, source, headersOffset, headersLength, payloadLength);
+        System.arraycopy(source, payloadOffset, target, payload, payloadLength);
+        Bytes.putInt(target, at + 4, checksum(target, at, length(target, at), crc));
+    }
+
+    /** A record up to its payload, which the caller writes behind it straight from the source. */
+    public static byte[] head(
+            long sequence,
+            long timestampNanos,
+            String subject,
+            byte[] source,
+            int headersOffset,
+            int headersLength,
+            int payloadOffset,
+            int payloadLength,
+            CRC32C crc) {
+        byte[] head = new byte[length(subject.length(), headersLength, 0)];
+        writeHead(head, 0, sequence, timestampNanos, subject, source, headersOffset, headersLength, payloadLength);
+        checksum(head, 0, head.length, crc);
+        crc.update(source, payloadOffset, payloadLength);
+        Bytes.putInt(head, 4, (int) crc.getValue());
+        return head;
+    }
+
+    /** Writes all but checksum and payload; answers where the payload belongs. */
+    private static int writeHead(
+            byte[] target,
+            int at,
+            long sequence,
+            long timestampNanos,
+            String subject,
+            byte[] source,
+            int headersOffset,
+            int headersLength,
+            int payloadLength) {
+        Bytes.putInt(target, at, length(subject.length(), headersLength, payloadLength));
         Bytes.putLong(target, at + 8, sequence);
         Bytes.putLong(target, at + 16, timestampNanos);
         Bytes.putShort(target, at + 24, subject.length());
         Bytes.putShort(target, at + 26, 0);
         Bytes.putInt(target, at + 28, headersLength);
-        int body = at + HEADER;
-        byte[] subjectBytes = subject.getBytes(StandardCharsets.ISO_8859_1);
-        System.arraycopy(subjectBytes, 0, target, body, subjectBytes.length);
-        body += subjectBytes.length;
-        System.arraycopy(source, headersOffset, target, body, headersLength);
-        System.arraycopy(source, payloadOffset, target, body + headersLength, payloadLength);
-        Bytes.putInt(target, at + 4, checksum(target, at, length, crc));
+        Bytes.putString(target, at + HEADER, subject);
+        int headers = at + HEADER + subject.length();
+        System.arraycopy(source, headersOffset, target, headers, headersLength);
+        return headers + headersLength;
+    }
+
+    /** Reads a record with its payload going straight into the message's array; null when it is damaged or erased. */
+    public static StoredMessage readLarge(DiskFile file, int position, int length, CRC32C crc) throws IOException {
+        byte[] head = new byte[Math.min(length, USUAL_HEAD)];
+        file.readFully(ByteBuffer.wrap(head), position);
+        long wanted = HEADER + subjectLength(head, 0) + Integer.toUnsignedLong(headersLength(head, 0));
+        if (length(head, 0) != length || wanted > length || erased(head, 0)) {
+            return null;
+        }
+        int headLength = (int) wanted;
+        if (headLength > head.length) {
+            head = new byte[headLength];
+            file.readFully(ByteBuffer.wrap(head), position);
+        }
+        byte[] payload = new byte[length - headLength];
+        file.readFully(ByteBuffer.wrap(payload), (long) position + headLength);
+        checksum(head, 0, headLength, crc);
+        crc.update(payload);
+        if ((int) crc.getValue() != Bytes.getInt(head, 4)) {
+            return null;
+        }
+        byte[] headers = Bytes.copy(head, HEADER + subjectLength(head, 0), headLength);
+        return new StoredMessage(sequence(head, 0), timestamp(head, 0), subject(head, 0), headers, payload);
     }
 
     /** Overwrites subject, headers and payload with zeros; sequence and time stay for the searches. */
@@ -125,6 +187,10 @@ public final class RecordFormat {
         return new String(bytes, at + HEADER, subjectLength(bytes, at), StandardCharsets.ISO_8859_1);
     }
 
+    public static StoredMessage message(byte[] bytes, int at) {
+        return message(bytes, at, subject(bytes, at));
+    }
+
     public static StoredMessage message(byte[] bytes, int at, String subject) {
         int headers = at + HEADER + subjectLength(bytes, at);
         int payload = headers + headersLength(bytes, at);
@@ -132,7 +198,7 @@ public final class RecordFormat {
                 sequence(bytes, at),
                 timestamp(bytes, at),
                 subject,
-                Arrays.copyOfRange(bytes, headers, payload),
+                Bytes.copy(bytes, headers, payload),
                 Arrays.copyOfRange(bytes, payload, at + length(bytes, at)));
     }
 

@@ -6,6 +6,7 @@ import io.penstock.storage.disk.DiskFile;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.HexFormat;
 
 /** Names and kinds of segment files. Whoever reads one meets the same bytes at the same positions in either kind. */
 public final class SegmentFiles {
@@ -16,16 +17,20 @@ public final class SegmentFiles {
     private SegmentFiles() {}
 
     public static String name(long id, boolean packed) {
-        return String.format("%012x", id) + (packed ? PACKED : PLAIN);
+        return name(id, packed ? PACKED : PLAIN);
     }
 
     public static String indexName(long id) {
-        return String.format("%012x", id) + INDEX;
+        return name(id, INDEX);
+    }
+
+    public static String name(long number, String suffix) {
+        return HexFormat.of().toHexDigits(number, 12) + suffix;
     }
 
     /** The number in a name made by the above, -1 when it is another's. */
-    private static long idOf(String name, String suffix) {
-        if (name.length() != 16 || !name.endsWith(suffix)) {
+    public static long numberOf(String name, String suffix) {
+        if (name.length() != 12 + suffix.length() || !name.endsWith(suffix)) {
             return -1;
         }
         try {
@@ -37,7 +42,7 @@ public final class SegmentFiles {
 
     /** Whether a name is one of a segment or of an index. */
     public static boolean isOne(String name) {
-        return idOf(name, PLAIN) > 0 || idOf(name, PACKED) > 0 || idOf(name, INDEX) > 0;
+        return numberOf(name, PLAIN) > 0 || numberOf(name, PACKED) > 0 || numberOf(name, INDEX) > 0;
     }
 
     private static boolean packed(Path path) {

@@ -18,8 +18,8 @@ record ManifestFile(Manifest manifest, boolean copyDamaged) {
      * @throws CorruptRecordException when there is one and none can be read
      */
     static ManifestFile read(StoreContext context, Path directory) throws IOException {
-        byte[] first = context.readFile(directory.resolve(Manifest.NAME));
-        byte[] second = context.readFile(directory.resolve(Manifest.COPY));
+        byte[] first = context.disk.readAll(directory.resolve(Manifest.NAME));
+        byte[] second = context.disk.readAll(directory.resolve(Manifest.COPY));
         if (first == null && second == null) {
             return null;
         }

@@ -1,22 +1,14 @@
 package io.penstock.storage.store;
 
 import io.penstock.storage.FrozenMessages;
-import io.penstock.storage.StoredMessage;
-import io.penstock.storage.StreamState;
 import io.penstock.storage.block.Block;
 import io.penstock.storage.block.BlockStore;
-import io.penstock.storage.subject.Subject;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.Iterator;
 import java.util.List;
-import java.util.Objects;
 
 /** The messages of a stream in memory. A checkpoint writes nothing: after a restart the stream is empty. */
 public final class MemoryStreamStore extends BlockStore {
-    private static final int MESSAGES_PER_BLOCK = 4096;
-    private static final int MESSAGE_OVERHEAD = 16;
-
+    private final List<FrozenMemory> readers = new ArrayList<>(0);
     private long checkpointIndex;
     private byte[] attachment = {};
 
@@ -25,32 +17,42 @@ public final class MemoryStreamStore extends BlockStore {
     }
 
     public MemoryStreamStore(int listedMessages) {
-        super(listedMessages);
+        super(listedMessages, null);
     }
 
     @Override
     public long sizeOf(int subjectLength, int headersLength, int payloadLength) {
-        return (long) MESSAGE_OVERHEAD + subjectLength + headersLength + payloadLength;
-    }
-
-    @Override
-    public long memoryBytes() {
-        return super.memoryBytes() + bytes + messages * 64;
+        return (long) MemoryBlock.RECORD_HEADER + subjectLength + headersLength + payloadLength;
     }
 
     @Override
     protected Block blockFor(long sequence, int subjectLength, int bodyLength) {
-        Block newest = blocks.isEmpty() ? null : blocks.getLast();
-        if (newest == null || !takesMore(newest) || sequence - newest.base >= Block.MAX_SPAN) {
-            newest = new MemoryBlock(sequence, lastTimestamp);
-            blocks.add(newest);
+        int size = Math.toIntExact(sizeOf(subjectLength, 0, bodyLength));
+        MemoryBlock newest = blocks.isEmpty() ? null : (MemoryBlock) blocks.getLast();
+        if (newest != null && newest.takes(sequence, size)) {
+            return newest;
         }
-        return newest;
+        MemoryBlock next = new MemoryBlock(sequence, lastTimestamp, newest == null ? size : newest.nextCapacity(size));
+        if (newest != null && newest.live == 0) {
+            blocks.removeLast();
+        } else if (newest != null) {
+            newest.close();
+        }
+        blocks.add(next);
+        return next;
     }
 
     @Override
     protected boolean takesMore(Block block) {
-        return block.count < MESSAGES_PER_BLOCK && block == blocks.getLast();
+        return ((MemoryBlock) block).isOpen();
+    }
+
+    @Override
+    public boolean remove(long sequence, boolean erase) {
+        if (erase && !readers.isEmpty() && storedSize(sequence) > 0) {
+            readers.forEach(reader -> reader.erasing(sequence));
+        }
+        return super.remove(sequence, erase);
     }
 
     @Override
@@ -58,15 +60,22 @@ public final class MemoryStreamStore extends BlockStore {
             Block block,
             long sequence,
             long timestampNanos,
-            Subject subject,
+            String subject,
             byte[] source,
             int headersOffset,
             int headersLength,
             int payloadOffset,
             int payloadLength) {
-        byte[] headers = Arrays.copyOfRange(source, headersOffset, headersOffset + headersLength);
-        byte[] payload = Arrays.copyOfRange(source, payloadOffset, payloadOffset + payloadLength);
-        ((MemoryBlock) block).put(new StoredMessage(sequence, timestampNanos, subject.name, headers, payload));
+        ((MemoryBlock) block)
+                .put(
+                        sequence,
+                        timestampNanos,
+                        subject,
+                        source,
+                        headersOffset,
+                        headersLength,
+                        payloadOffset,
+                        payloadLength);
     }
 
     @Override
@@ -92,27 +101,9 @@ public final class MemoryStreamStore extends BlockStore {
 
     @Override
     public FrozenMessages freeze() {
-        List<StoredMessage[]> parts = new ArrayList<>();
-        blocks.forEach(block -> parts.add(Arrays.copyOf(((MemoryBlock) block).messages, block.count)));
-        StreamState frozen = state();
-        Iterator<StoredMessage> held =
-                parts.stream().flatMap(Arrays::stream).filter(Objects::nonNull).iterator();
-        return new FrozenMessages() {
-            @Override
-            public StreamState state() {
-                return frozen;
-            }
-
-            @Override
-            public StoredMessage next() {
-                return held.hasNext() ? held.next() : null;
-            }
-
-            @Override
-            public void close() {
-                // Nothing is kept but what the reader itself refers to.
-            }
-        };
+        FrozenMemory frozen = new FrozenMemory(state(), blocks, readers::remove);
+        readers.add(frozen);
+        return frozen;
     }
 
     @Override
@@ -123,55 +114,4 @@ public final class MemoryStreamStore extends BlockStore {
 
     @Override
     public void close() {}
-
-    private static final class MemoryBlock extends Block {
-        private StoredMessage[] messages = new StoredMessage[16];
-
-        MemoryBlock(long base, long timestampNanos) {
-            super(base);
-            lastTimestamp = timestampNanos;
-        }
-
-        void put(StoredMessage message) {
-            if (count == messages.length) {
-                messages = Arrays.copyOf(messages, count * 2);
-            }
-            messages[count] = message;
-        }
-
-        @Override
-        public long sizeAt(int ordinal) {
-            StoredMessage message = messages[ordinal];
-            return (long) MESSAGE_OVERHEAD
-                    + message.subject().length()
-                    + message.headers().length
-                    + message.payload().length;
-        }
-
-        /** Deleted messages are gone with their times; any time between their neighbours' will do. */
-        @Override
-        public long timestampAt(int ordinal) {
-            for (int i = ordinal; i < count; i++) {
-                if (messages[i] != null) {
-                    return messages[i].timestampNanos();
-                }
-            }
-            return lastTimestamp;
-        }
-
-        @Override
-        public StoredMessage messageAt(int ordinal) {
-            return messages[ordinal];
-        }
-
-        @Override
-        public void erase(int ordinal) {
-            Arrays.fill(messages[ordinal].payload(), (byte) 0);
-        }
-
-        @Override
-        public void onDeleted(int ordinal) {
-            messages[ordinal] = null;
-        }
-    }
 }

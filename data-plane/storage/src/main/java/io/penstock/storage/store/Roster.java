@@ -2,11 +2,9 @@ package io.penstock.storage.store;
 
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
-import io.penstock.storage.disk.DiskFile;
 import io.penstock.storage.file.StoreContext;
 import io.penstock.storage.segment.Manifest;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
@@ -39,7 +37,7 @@ final class Roster {
 
     /** Reads what an earlier life of the node wrote; a file that cannot be read says nothing. */
     synchronized void read() throws IOException {
-        byte[] bytes = context.readFile(file);
+        byte[] bytes = context.disk.readAll(file);
         if (bytes == null) {
             return;
         }
@@ -95,11 +93,7 @@ final class Roster {
         }
         try {
             Path temporary = root.resolve(NAME + Manifest.TEMPORARY);
-            try (DiskFile target = context.disk.open(temporary)) {
-                target.truncate(0);
-                target.writeFully(ByteBuffer.wrap(out.toBytesWithChecksum()), 0);
-                target.force();
-            }
+            context.disk.writeForced(temporary, out.toBytesWithChecksum());
             context.disk.rename(temporary, file);
             context.disk.forceDirectory(root);
         } catch (IOException e) {

@@ -80,8 +80,8 @@ final class SegmentCheck {
         try {
             byte[] encoded = block.index().length > 0
                     ? block.index()
-                    : context.readFile(directory.resolve(SegmentFiles.indexName(block.id())));
-            return encoded == null ? null : BlockIndex.decode(encoded, incarnation, block.id(), block.count());
+                    : context.disk.readAll(directory.resolve(SegmentFiles.indexName(block.id())));
+            return BlockIndex.decode(encoded, incarnation, block.id(), block.count());
         } catch (NoSuchFileException | EOFException e) {
             return null;
         }
@@ -121,7 +121,7 @@ final class SegmentCheck {
     }
 
     private int position(int ordinal) {
-        return index.positions()[ordinal] >>> 1;
+        return index.position(ordinal);
     }
 
     private int length(int ordinal) {
@@ -129,7 +129,7 @@ final class SegmentCheck {
     }
 
     private long sequence(int ordinal) {
-        return block.base() + (index.deltas() == null ? ordinal : index.deltas()[ordinal]);
+        return block.base() + index.delta(ordinal);
     }
 
     /** The ordinal of a sequence, negative when the segment has no such record. */
@@ -138,7 +138,8 @@ final class SegmentCheck {
             return -1;
         }
         int delta = (int) (sequence - block.base());
-        return index.deltas() == null ? delta : Arrays.binarySearch(index.deltas(), delta);
+        int ordinal = index.ceiling(delta);
+        return ordinal < block.count() && index.delta(ordinal) == delta ? ordinal : -1;
     }
 
     /** Null when the file is sound. */

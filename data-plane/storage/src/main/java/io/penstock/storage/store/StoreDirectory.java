@@ -59,7 +59,7 @@ public final class StoreDirectory implements StoreFactory {
         this.disk = disk;
         this.root = root;
         this.events = events;
-        this.context = new StoreContext(disk, options.files(), options.indexBytes(), events);
+        this.context = new StoreContext(disk, options.files(), options.indexMemory(), events);
         this.transfer = new StoreTransfer(context, this, root);
         this.roster = new Roster(context, root);
     }
@@ -417,13 +417,19 @@ public final class StoreDirectory implements StoreFactory {
 
     @Override
     public void close() {
-        context.handles.closeAll();
+        context.close();
     }
 
     private final class Home implements FileStreamStore.Home {
         @Override
         public void checkpointed(FileStreamStore store) {
             roster.add(store.directory, () -> !store.deleted);
+        }
+
+        @Override
+        public byte[] attachment(FileStreamStore store) throws IOException {
+            ManifestFile file = ManifestFile.read(context, store.directory);
+            return file == null ? new byte[0] : file.manifest().attachment();
         }
 
         @Override

@@ -4,6 +4,7 @@ import io.penstock.storage.disk.DiskFile;
 import io.penstock.storage.file.StoreContext;
 import io.penstock.storage.segment.Manifest;
 import io.penstock.storage.segment.SegmentFiles;
+import io.penstock.storage.subject.RunFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
@@ -28,7 +29,8 @@ final class StoreFiles {
             known.add(SegmentFiles.indexName(block.id()));
         }
         for (String name : context.disk.list(directory)) {
-            if (!known.contains(name)) {
+            // The subject index decides about its own files.
+            if (!known.contains(name) && !RunFiles.isOne(name)) {
                 removeLeftover(context, directory.resolve(name));
             }
         }
@@ -38,21 +40,13 @@ final class StoreFiles {
     static void removeLeftover(StoreContext context, Path path) throws IOException {
         String name = path.getFileName().toString();
         boolean ours = SegmentFiles.isOne(name)
+                || RunFiles.isOne(name)
                 || name.equals(Manifest.NAME + Manifest.TEMPORARY)
                 || name.equals(Manifest.COPY + Manifest.TEMPORARY);
         if (ours && !context.disk.isDirectory(path)) {
             context.disk.delete(path);
         } else {
             context.events.unknown(path.toString(), "not a file of the store; left alone");
-        }
-    }
-
-    /** Writes a file anew and forces it. */
-    static void write(StoreContext context, Path target, byte[] bytes) throws IOException {
-        try (DiskFile out = context.disk.open(target)) {
-            out.truncate(0);
-            out.writeFully(ByteBuffer.wrap(bytes), 0);
-            out.force();
         }
     }
 

@@ -257,7 +257,7 @@ public final class StoreTransfer {
         context.disk.forceDirectory(root);
         ByteWriter names = new ByteWriter(1024).int32(streams.size());
         streams.keySet().forEach(names::text32);
-        StoreFiles.write(context, incoming.resolve(READY + Manifest.TEMPORARY), names.toBytesWithChecksum());
+        context.disk.writeForced(incoming.resolve(READY + Manifest.TEMPORARY), names.toBytesWithChecksum());
         context.disk.rename(incoming.resolve(READY + Manifest.TEMPORARY), incoming.resolve(READY));
     }
 
@@ -392,7 +392,7 @@ public final class StoreTransfer {
     }
 
     private List<String> readyNames(Path incoming) throws IOException {
-        byte[] bytes = context.readFile(incoming.resolve(READY));
+        byte[] bytes = context.disk.readAll(incoming.resolve(READY));
         if (bytes == null || !ByteReader.checksumMatches(bytes)) {
             return null;
         }

@@ -68,8 +68,8 @@ final class StreamFetch {
             blocks.add(segment(block));
         }
         byte[] bytes = manifest.with(blocks).encode();
-        StoreFiles.write(context, target.resolve(Manifest.COPY), bytes);
-        StoreFiles.write(context, target.resolve(Manifest.NAME), bytes);
+        context.disk.writeForced(target.resolve(Manifest.COPY), bytes);
+        context.disk.writeForced(target.resolve(Manifest.NAME), bytes);
         context.disk.forceDirectory(target);
         return bytes;
     }
@@ -140,7 +140,7 @@ final class StreamFetch {
         if (block.isPacked() && context.disk.exists(target.resolve(block.segmentName()))) {
             context.disk.delete(target.resolve(block.segmentName()));
         }
-        StoreFiles.write(context, target.resolve(plain.segmentName()), check.bytes());
+        context.disk.writeForced(target.resolve(plain.segmentName()), check.bytes());
         return plain;
     }
 

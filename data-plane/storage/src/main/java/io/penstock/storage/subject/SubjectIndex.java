@@ -1,130 +1,409 @@
 package io.penstock.storage.subject;
 
 import io.penstock.protocol.SubjectFilter;
-import java.util.Collection;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.TreeMap;
+import io.penstock.storage.ReadFailedException;
+import io.penstock.storage.cache.Budget;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** The subjects of a stream, by name and in the order of their bytes. */
+/**
+ * The subjects of a stream, by name and in the order of their bytes. All are in a table in memory until the node's
+ * tables exceed their budget; then a file stream's table moves to its {@link SubjectLevels}. Owned by the loop.
+ *
+ * <p>The index is derived from the blocks, and is rebuilt from them when it is damaged. A look-up may rebuild it or
+ * replace the table. So a caller looks up before it changes a block, and changes only the subject it looked up last.
+ */
 public final class SubjectIndex {
+    /** What the index is derived from. */
+    @FunctionalInterface
+    public interface Source {
+        /** Adds every held message to an empty index, in the order of the sequences. */
+        void addAllTo(SubjectIndex index);
+    }
+
+    private enum State {
+        VALID,
+        /** To be rebuilt before the next look-up. */
+        INVALID,
+        REBUILDING
+    }
+
+    private static final int FIRST_BATCH = 16;
+    private static final int LARGEST_BATCH = 512;
+
+    /** The shared budget hears of a table's size in steps of this part of what a stream may keep anyway. */
+    private static final int STEPS = 8;
+
     private final int mostListed;
-    private final Map<String, Subject> byName = new HashMap<>();
+    private final Source source;
 
-    /** Strings hold bytes as characters, so that their natural order is the order of bytes. */
-    private final TreeMap<String, Subject> ordered = new TreeMap<>();
+    /** Null for a memory stream. */
+    private final SubjectLevels levels;
 
-    public SubjectIndex(int mostListed) {
+    private SubjectTable table = new SubjectTable();
+    private State state = State.VALID;
+    private long size;
+
+    /** Rises whenever the table is replaced. */
+    private int tableNumber;
+
+    /** The subject looked up last; it need not have messages. */
+    private Subject recent;
+
+    private long charged;
+    private long balancedAt;
+
+    /** While the disk refuses a run: the table's size at which to try again. 0 otherwise. */
+    private long retryAt;
+
+    /** @param levels null when all subjects stay in memory */
+    public SubjectIndex(int mostListed, Source source, SubjectLevels levels) {
         this.mostListed = mostListed;
+        this.source = source;
+        this.levels = levels;
     }
 
-    public int size() {
-        return byName.size();
+    public long size() {
+        return size;
     }
 
-    public Subject get(String name) {
-        return byName.get(name);
-    }
-
-    public Subject getOrAdd(String name) {
-        Subject subject = byName.get(name);
-        if (subject == null) {
-            subject = new Subject(name, mostListed);
-            byName.put(name, subject);
-            ordered.put(name, subject);
+    /** Heap outside the node's index memory. */
+    public long memoryBytes() {
+        if (levels == null) {
+            return table.memoryBytes();
         }
+        long own = retryAt > 0 ? Long.MAX_VALUE : levels.files().memory().ownTableBytes();
+        return Math.min(own, table.memoryBytes()) + levels.memoryBytes();
+    }
+
+    /** Subjects from {@link #entry} may be changed for as long as this stays the same. */
+    public int tableNumber() {
+        return tableNumber;
+    }
+
+    /** The name that was looked up last, or null. */
+    public String recentName() {
+        return recent == null ? null : recent.name();
+    }
+
+    /** The subject, or null when it has no messages. */
+    public Subject get(String name) {
+        Subject subject = entry(name);
+        return subject.messages() == 0 ? null : subject;
+    }
+
+    /** The subject, with or without messages, ready to be changed. It stays in memory for the next look-up. */
+    public Subject entry(String name) {
+        if (recent != null && recent.name().equals(name)) {
+            return recent;
+        }
+        if (levels != null && Math.abs(table.memoryBytes() - balancedAt) > ownTableBytes() / STEPS) {
+            balance();
+        }
+        Subject subject = find(name);
+        if (subject.inOlderLevel && !subject.inTable) {
+            table.add(subject);
+        }
+        recent = subject;
         return subject;
     }
 
-    public void remove(Subject subject) {
-        byName.remove(subject.name);
-        ordered.remove(subject.name);
+    /** The subject's last sequence, 0 when it has none. For scans: it displaces no subject that is in use. */
+    public long lastOf(String name) {
+        Subject subject = find(name);
+        return subject.messages() == 0 ? 0 : subject.last();
     }
 
+    private Subject find(String name) {
+        int hash = SubjectTable.hash(name);
+        for (boolean again = false; ; again = true) {
+            requireValid();
+            Subject subject = table.get(name, hash);
+            if (subject != null) {
+                return subject;
+            }
+            try {
+                Subject older = hasLevels() ? levels.find(name, hash) : null;
+                subject = older == null ? new Subject(name) : older;
+                subject.inOlderLevel = subject.messages() > 0;
+                subject.hash = hash;
+                return subject;
+            } catch (IOException e) {
+                unreadable(e, again);
+            }
+        }
+    }
+
+    /** Notes a message behind all others. */
+    public void add(Subject subject, long sequence) {
+        long before = subject.memoryBytes();
+        if (subject.messages() == 0) {
+            size++;
+        }
+        subject.add(sequence, mostListed);
+        table.changed(subject, before);
+    }
+
+    /** @param previous the subject's message before this one, when {@link Subject#needsPrevious} */
+    public void remove(Subject subject, long sequence, long previous) {
+        long before = subject.memoryBytes();
+        subject.remove(sequence, previous);
+        table.changed(subject, before);
+        if (subject.messages() > 0) {
+            return;
+        }
+        size--;
+        if (!subject.inOlderLevel) {
+            table.remove(subject);
+        }
+        if (size == 0 && hasLevels()) {
+            empty();
+        }
+    }
+
+    /** Notes the true first message of a subject whose known first was gone. */
+    public void resolveFirst(Subject subject, long sequence) {
+        subject.resolveFirst(sequence);
+        table.changed(subject, subject.memoryBytes());
+    }
+
+    /** The stream holds no messages any more. */
     public void clear() {
-        byName.clear();
-        ordered.clear();
+        empty();
+        state = State.VALID;
     }
 
-    Collection<Subject> all() {
-        return ordered.values();
+    private void empty() {
+        if (levels != null) {
+            levels.clear();
+        }
+        replaceTable();
+        size = 0;
     }
 
-    /** Visits the subjects that match in order, until the visitor answers false; answers whether it got to the end. */
-    public boolean visit(SubjectFilter filter, Predicate<Subject> visitor) {
+    /** The blocks no longer agree with the index. */
+    public void invalidate() {
+        state = State.INVALID;
+        recent = null;
+    }
+
+    /**
+     * Visits the matching subjects that begin with a prefix, from behind {@code after}. The visitor may look subjects up.
+     *
+     * @return the last name looked at when the visitor or {@code mostScanned} ended the page; null at the end
+     */
+    public String page(
+            SubjectFilter filter, String prefix, String after, long mostScanned, Predicate<Subject> visitor) {
         if (filter.isLiteral()) {
-            for (String name : new TreeSet<>(filter.patterns())) {
-                Subject subject = byName.get(name);
-                if (subject != null && !visitor.test(subject)) {
-                    return false;
+            return literalPage(filter, prefix, after, mostScanned, visitor);
+        }
+        String common = SubjectRange.commonPrefix(filter);
+        if (!common.startsWith(prefix) && !prefix.startsWith(common)) {
+            return null;
+        }
+        String shared = common.length() > prefix.length() ? common : prefix;
+        String position = after;
+        long left = Math.max(1, mostScanned);
+        for (int batch = FIRST_BATCH; ; batch = Math.min(LARGEST_BATCH, 2 * batch)) {
+            int wanted = (int) Math.min(batch, left);
+            List<Subject> found = read(shared, position, wanted);
+            for (Subject subject : found) {
+                position = subject.name();
+                if (subject.messages() > 0 && filter.matches(position) && !visitor.test(subject)) {
+                    return position;
                 }
             }
-            return true;
-        }
-        String prefix = commonPrefix(filter);
-        // A prefix ends with '.', and '/' is the character behind it.
-        Collection<Subject> range = prefix.isEmpty()
-                ? ordered.values()
-                : ordered.subMap(prefix, prefix.substring(0, prefix.length() - 1) + '/')
-                        .values();
-        for (Subject subject : range) {
-            if (filter.matches(subject.name) && !visitor.test(subject)) {
-                return false;
+            left -= found.size();
+            if (found.size() < wanted || left == 0) {
+                return left == 0 ? position : null;
             }
         }
-        return true;
     }
 
-    /** Visits one page; answers the last subject looked at, or null at the end. */
-    public String page(SubjectFilter filter, String prefix, String after, int mostScanned, Predicate<Subject> visitor) {
-        String common = commonPrefix(filter);
-        String start = common.length() > prefix.length() ? common : prefix;
-        boolean resumes = after != null && after.compareTo(start) >= 0;
-        int left = mostScanned;
-        for (Subject subject :
-                ordered.tailMap(resumes ? after : start, !resumes).values()) {
-            if (!subject.name.startsWith(prefix) || !subject.name.startsWith(common)) {
-                return null;
-            }
-            if ((filter.matches(subject.name) && !visitor.test(subject)) || --left <= 0) {
-                return subject.name;
+    private String literalPage(
+            SubjectFilter filter, String prefix, String after, long mostScanned, Predicate<Subject> visitor) {
+        long left = mostScanned;
+        for (String name : new TreeSet<>(filter.patterns())) {
+            if (name.startsWith(prefix) && (after == null || name.compareTo(after) > 0)) {
+                Subject subject = get(name);
+                if ((subject != null && !visitor.test(subject)) || --left <= 0) {
+                    return name;
+                }
             }
         }
         return null;
     }
 
-    /** The whole tokens, each with its dot, that all patterns begin with. */
-    static String commonPrefix(SubjectFilter filter) {
-        String common = null;
-        for (String pattern : filter.patterns()) {
-            String prefix = literalPrefix(pattern);
-            common = common == null ? prefix : shared(common, prefix);
-        }
-        return common == null ? "" : common;
-    }
-
-    private static String literalPrefix(String pattern) {
-        int start = 0;
-        while (true) {
-            int dot = pattern.indexOf('.', start);
-            int end = dot < 0 ? pattern.length() : dot;
-            boolean wildcard = end - start == 1 && (pattern.charAt(start) == '*' || pattern.charAt(start) == '>');
-            if (wildcard || dot < 0) {
-                return pattern.substring(0, start);
-            }
-            start = dot + 1;
-        }
-    }
-
-    private static String shared(String a, String b) {
-        int length = 0;
-        for (int i = 0; i < Math.min(a.length(), b.length()) && a.charAt(i) == b.charAt(i); i++) {
-            if (a.charAt(i) == '.') {
-                length = i + 1;
+    /** The next entries with a prefix, removed subjects among them. */
+    private List<Subject> read(String prefix, String after, int most) {
+        // No string lies between a name and that name with a zero appended.
+        String from = after == null || after.compareTo(prefix) < 0 ? prefix : after + '\0';
+        for (boolean again = false; ; again = true) {
+            requireValid();
+            try {
+                SubjectCursor cursor = cursor(from);
+                List<Subject> found = new ArrayList<>(most);
+                while (found.size() < most) {
+                    Subject subject = cursor.next();
+                    if (subject == null || !subject.name().startsWith(prefix)) {
+                        break;
+                    }
+                    found.add(subject);
+                }
+                return found;
+            } catch (IOException e) {
+                unreadable(e, again);
             }
         }
-        return a.substring(0, length);
+    }
+
+    private SubjectCursor cursor(String from) throws IOException {
+        if (!hasLevels()) {
+            return table.from(from);
+        }
+        List<SubjectCursor> cursors = new ArrayList<>(List.of(table.from(from)));
+        levels.addCursors(from, cursors);
+        return new MergingCursor(cursors);
+    }
+
+    private boolean hasLevels() {
+        return levels != null && !levels.isEmpty();
+    }
+
+    private int ownTableBytes() {
+        return levels.files().memory().ownTableBytes();
+    }
+
+    private Budget budget() {
+        return levels.files().memory().tables();
+    }
+
+    /** Charges the table to the node's budget, moves it to disk when that is exceeded, and keeps the merges going. */
+    private void balance() {
+        charge();
+        if (budget().mustRelease(charged) && table.memoryBytes() >= retryAt) {
+            if (levels.awaitWritten()) {
+                spill();
+            } else {
+                retryAt = table.memoryBytes() + table.memoryBytes() / 4;
+            }
+        }
+        advanceMerges();
+    }
+
+    private void advanceMerges() {
+        try {
+            levels.advanceMerges(size);
+        } catch (UnreadableRunException e) {
+            unreadable(e, false);
+        }
+    }
+
+    private void charge() {
+        balancedAt = table.memoryBytes();
+        long excess = Math.max(0, balancedAt - ownTableBytes());
+        budget().change(charged, excess);
+        charged = excess;
+    }
+
+    private void spill() {
+        if (table.hasChanges()) {
+            levels.add(table);
+        }
+        replaceTable();
+    }
+
+    private void replaceTable() {
+        table = new SubjectTable();
+        tableNumber++;
+        recent = null;
+        retryAt = 0;
+        if (levels != null) {
+            budget().change(charged, 0);
+            charged = 0;
+            balancedAt = 0;
+        }
+    }
+
+    /** Arranges a rebuild, unless that cannot help: the directory is gone, or a rebuild wrote the run. */
+    private void unreadable(IOException cause, boolean justRebuilt) {
+        RunFiles files = levels.files();
+        if (!(cause instanceof UnreadableRunException run) || !files.disk().isDirectory(files.directory())) {
+            throw new ReadFailedException(files.directory().toString(), cause);
+        }
+        if (justRebuilt || state == State.REBUILDING) {
+            throw new ReadFailedException(run.file(), cause);
+        }
+        levels.reportDamage(run.file(), run.offset(), run.getMessage());
+        invalidate();
+    }
+
+    private void requireValid() {
+        while (state == State.INVALID) {
+            rebuild();
+        }
+    }
+
+    private void rebuild() {
+        long before = size;
+        empty();
+        state = State.REBUILDING;
+        try {
+            source.addAllTo(this);
+        } catch (RuntimeException e) {
+            invalidate();
+            size = before;
+            throw e;
+        }
+        if (state == State.REBUILDING) {
+            state = State.VALID;
+        }
+    }
+
+    /**
+     * Takes the index of a checkpoint from its files, or from the blocks when there are none or they are unusable. Only
+     * for a file stream, once its blocks are there.
+     */
+    public void restore(RunList.Stamp stamp) throws IOException {
+        size = levels.restore(stamp);
+        if (size < 0) {
+            invalidate();
+        }
+        try {
+            levels.checkRoots();
+        } catch (UnreadableRunException e) {
+            unreadable(e, false);
+        }
+        requireValid();
+    }
+
+    /** Whether a checkpoint has work to do for the index although no message has changed. Only for a file stream. */
+    public boolean needsCheckpoint() {
+        return levels.needsCheckpoint() || budget().mustRelease(charged);
+    }
+
+    /** Freezes the index of a file stream. One that has stayed in memory so far gets no files. */
+    public FrozenSubjects freeze(RunList.Stamp stamp) {
+        advanceMerges();
+        if (state == State.INVALID) {
+            levels.clear();
+            replaceTable();
+        }
+        charge();
+        if (budget().mustRelease(charged) || (hasLevels() && table.hasChanges())) {
+            spill();
+        }
+        return levels.freeze(stamp, size);
+    }
+
+    /** Gives the memory back and stops work on the files, which stay. */
+    public void close() {
+        if (levels != null) {
+            levels.close();
+        }
+        replaceTable();
     }
 }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.LongStream;
 
 /** What a store should do, in the plainest way. */
 final class StoreModel {
@@ -26,6 +27,8 @@ final class StoreModel {
             SubjectFilter.of("b.>", "a.3"),
             SubjectFilter.of("c.*.x"),
             SubjectFilter.of("none.>"));
+
+    private static final List<String> PREFIXES = List.of("", "", "a", "a.1", "a.\u00e9", "b.", "c.1.x.2", "zzz");
 
     final TreeMap<Long, StoredMessage> messages = new TreeMap<>();
     long last;
@@ -94,10 +97,16 @@ final class StoreModel {
     void assertSame(StreamStore store, Random random) {
         assertState(store);
         for (long sequence = 0; sequence <= last + 1; sequence++) {
+            Runnable prefetch = sequence % 3 == 0 ? store.prefetch(sequence) : null;
+            if (prefetch != null) {
+                prefetch.run();
+            }
             assertMessage(store.load(sequence), messages.get(sequence));
         }
         for (SubjectFilter filter : FILTERS) {
             assertSearches(store, filter, random.nextLong(last + 2));
+            assertRange(store, filter, random.nextLong(last + 2), random.nextLong(last + 3));
+            assertPages(store, filter, random);
             TreeMap<String, SubjectState> found = new TreeMap<>();
             List<String> order = new ArrayList<>();
             store.subjects(filter, (name, state) -> {
@@ -124,6 +133,55 @@ final class StoreModel {
                 .findFirst()
                 .orElse(last + 1);
         assertThat(store.sequenceAt(time)).as("at time %d", time).isEqualTo(at);
+    }
+
+    private void assertRange(StreamStore store, SubjectFilter filter, long from, long to) {
+        String range = filter + " from " + from + " to " + to;
+        List<Long> within = matching(filter, from, to);
+        List<Long> lasts = lastPerSubject(SubjectFilter.ALL, last);
+        assertThat(store.nextSequence(filter, from, to)).as(range).isEqualTo(within.isEmpty() ? 0 : within.getFirst());
+        assertThat(store.lastSequence(filter, from, to)).as(range).isEqualTo(within.isEmpty() ? 0 : within.getLast());
+        assertThat(store.pending(filter, from, to, false)).as(range).isEqualTo(within.size());
+        assertThat(store.pending(filter, from, to, true))
+                .as(range)
+                .isEqualTo(within.stream().filter(lasts::contains).count());
+        assertThat(store.isLastOfSubject(from)).as(range).isEqualTo(lasts.contains(from));
+        List<Long> behind = matching(SubjectFilter.ALL, from, last);
+        int slice = 1 + (int) to % 40;
+        assertThat(store.sliceEnd(from, slice))
+                .as(range)
+                .isEqualTo(behind.size() < slice ? last : behind.get(slice - 1));
+        List<Long> missing = new ArrayList<>();
+        store.deleted(from, to, missing::add);
+        assertThat(missing)
+                .as(range)
+                .isEqualTo(LongStream.rangeClosed(Math.max(from, first()), Math.min(to, last))
+                        .filter(sequence -> !messages.containsKey(sequence))
+                        .boxed()
+                        .toList());
+    }
+
+    /** Pages that the bound or the visitor ends add up to the whole list. */
+    private void assertPages(StreamStore store, SubjectFilter filter, Random random) {
+        String prefix = PREFIXES.get(random.nextInt(PREFIXES.size()));
+        List<Map.Entry<String, SubjectState>> found = new ArrayList<>();
+        String after = null;
+        do {
+            int most = 1 + random.nextInt(40);
+            int before = found.size();
+            after = store.subjects(
+                    filter,
+                    prefix,
+                    after,
+                    most,
+                    (name, state) -> found.add(Map.entry(name, state)) && random.nextInt(9) > 0);
+            assertThat(found.size() - before).isLessThanOrEqualTo(most);
+        } while (after != null);
+        assertThat(found)
+                .as("%s with prefix '%s'", filter, prefix)
+                .isEqualTo(subjects(filter).entrySet().stream()
+                        .filter(entry -> entry.getKey().startsWith(prefix))
+                        .toList());
     }
 
     void assertState(StreamStore store) {

@@ -5,16 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamStore;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 
 /** A random change, the same on a store and on its model, repeatable as a log entry is. */
-record StoreOperation(int kind, long seed) {
+record StoreOperation(int kind, long seed, boolean manySubjects) {
     private static final String[] SUBJECTS = {
         "a.0", "a.1", "a.2", "a.3", "b.0", "b.1", "b.2", "c.1.x", "c.2.x", "zz", "a.\u00e9"
     };
 
     static StoreOperation random(Random random) {
-        return new StoreOperation(random.nextInt(100), random.nextLong());
+        return random(random, false);
+    }
+
+    /** @param manySubjects half of the messages get one of hundreds of subjects, and purges take short ranges */
+    static StoreOperation random(Random random, boolean manySubjects) {
+        return new StoreOperation(random.nextInt(100), random.nextLong(), manySubjects);
     }
 
     /** Applies to the model and, unless null, to the store, and compares the outcomes. */
@@ -31,6 +37,8 @@ record StoreOperation(int kind, long seed) {
             if (store != null) {
                 assertThat(store.remove(sequence, erase)).isEqualTo(held);
             }
+        } else if (manySubjects && kind < 99) {
+            purgeRange(model, store, random);
         } else {
             var filter = StoreModel.FILTERS.get(random.nextInt(StoreModel.FILTERS.size()));
             boolean bounded = random.nextBoolean();
@@ -43,8 +51,22 @@ record StoreOperation(int kind, long seed) {
         }
     }
 
-    private static void append(StoreModel model, StreamStore store, Random random) {
+    private static void purgeRange(StoreModel model, StreamStore store, Random random) {
+        var filter = StoreModel.FILTERS.get(random.nextInt(StoreModel.FILTERS.size()));
+        long from = random.nextLong(model.last + 2);
+        long to = from + random.nextInt(20);
+        List<Long> going = model.matching(filter, from, to);
+        going.forEach(model.messages::remove);
+        if (store != null) {
+            assertThat(store.purgeRange(filter, from, to)).isEqualTo(going.size());
+        }
+    }
+
+    private void append(StoreModel model, StreamStore store, Random random) {
         String subject = SUBJECTS[random.nextInt(SUBJECTS.length)];
+        if (manySubjects && random.nextBoolean()) {
+            subject += "." + random.nextInt(30) + "x".repeat(random.nextInt(40) == 0 ? 100 : 0);
+        }
         byte[] headers = new byte[random.nextBoolean() ? 0 : 12 + random.nextInt(30)];
         byte[] payload = new byte[random.nextInt(50) == 0 ? 6000 : random.nextInt(200)];
         random.nextBytes(headers);

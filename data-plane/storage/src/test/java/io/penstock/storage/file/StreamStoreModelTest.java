@@ -22,7 +22,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Random changes against the model; the seed is in every failure. */
 @ParameterizedClass
-@CsvSource({"PLAIN, false", "ENCRYPTED, false", "PLAIN, true", "ENCRYPTED, true"})
+@CsvSource({
+    "PLAIN, false, false",
+    "ENCRYPTED, false, false",
+    "PLAIN, true, false",
+    "ENCRYPTED, true, false",
+    "PLAIN, false, true",
+    "ENCRYPTED, true, true"
+})
 class StreamStoreModelTest {
     private static final Path ROOT = Path.of("/store/jetstream");
     private static final StoreOptions SMALL = new StoreOptions(4096, 300, 600, 3000, 2, 6);
@@ -34,13 +41,30 @@ class StreamStoreModelTest {
     @Parameter(1)
     private boolean compressed;
 
+    /** Many subjects, which move to runs of tiny pages. */
+    @Parameter(2)
+    private boolean paged;
+
+    private final TestingIndexThreads threads = new TestingIndexThreads();
+    private final Random schedule = new Random(0);
+    private boolean sawRuns;
+
     private final StorageMetrics metrics = new StorageMetrics();
 
     private StoreDirectory open(TestingDisk disk) {
-        return StoreDirectory.open(kind.over(disk, ROOT), ROOT, SMALL, metrics);
+        sawRuns |= disk.files().stream().anyMatch(path -> path.toString().endsWith(".runs"));
+        threads.forget();
+        StoreOptions options = paged ? new StoreOptions(4096, 300, 600, threads.tinyMemory(), 4, 6) : SMALL;
+        return StoreDirectory.open(kind.over(disk, ROOT), ROOT, options, metrics);
     }
 
-    private static void described(long seed, Runnable test) {
+    private StoreOperation nextOperation(Random random) {
+        threads.runSome(schedule);
+        return StoreOperation.random(random, paged);
+    }
+
+    private void described(long seed, Runnable test) {
+        schedule.setSeed(seed);
         try {
             test.run();
         } catch (RuntimeException | AssertionError e) {
@@ -57,7 +81,7 @@ class StreamStoreModelTest {
                 StoreModel model = new StoreModel(false);
                 try (StreamStore store = new MemoryStreamStore(SMALL.listedMessages())) {
                     for (int i = 0; i < 400; i++) {
-                        StoreOperation.random(random).apply(model, store);
+                        nextOperation(random).apply(model, store);
                         if (i % 50 == 49) {
                             model.assertSame(store, random);
                         }
@@ -69,11 +93,12 @@ class StreamStoreModelTest {
 
     @Test
     void fileStoreDoesWhatTheModelDoesOverCheckpointsAndRestarts() {
-        for (long seed = 0; seed < (compressed ? 30 : 60); seed++) {
+        for (long seed = 0; seed < (paged ? 15 : compressed ? 30 : 60); seed++) {
             long at = seed;
             described(seed, () -> runFile(at));
         }
         assertThat(metrics.damagedCount()).isZero();
+        assertThat(sawRuns).isEqualTo(paged);
     }
 
     private void runFile(long seed) {
@@ -85,7 +110,7 @@ class StreamStoreModelTest {
         long index = 1;
         StreamStore.Checkpoint onItsWay = null;
         for (int i = 0; i < 600; i++) {
-            StoreOperation.random(random).apply(model, store);
+            nextOperation(random).apply(model, store);
             index++;
             if (onItsWay != null && random.nextInt(5) == 0) {
                 writeWithLuck(onItsWay, disk, random);
@@ -104,6 +129,8 @@ class StreamStoreModelTest {
                 write(store.beginCheckpoint(index, new byte[] {(byte) index}));
                 settle((FileStreamStore) store, index);
                 assertNoLeftovers(disk, (FileStreamStore) store);
+                assertThat(disk.files().stream().filter(path -> path.toString().endsWith(".runs")))
+                        .hasSizeLessThan(2);
                 store.close();
                 disk = disk.processDeath();
                 directory = open(disk);
@@ -178,11 +205,14 @@ class StreamStoreModelTest {
     void isItsLastCheckpointWhenThePowerGoesAtAnyMoment() {
         // Compressed, each kind takes half of them.
         int step = compressed ? 2 : 1;
-        for (int crash = kind == TestingDisk.Kind.PLAIN ? 1 : step; crash < 400; crash += step) {
-            long at = crash;
+        // Runs take many more calls to the disk.
+        int stretch = paged ? 3 : 1;
+        for (int crash = kind == TestingDisk.Kind.PLAIN ? 1 : step; crash < 400; crash += step * stretch) {
+            long at = (long) crash * stretch;
             described(crash, () -> crashAndReplay(at));
         }
         assertThat(metrics.damagedCount()).isZero();
+        assertThat(sawRuns).isEqualTo(paged);
     }
 
     private void crashAndReplay(long crash) {
@@ -196,7 +226,7 @@ class StreamStoreModelTest {
         disk.crashAfter((int) crash);
         try {
             while (log.size() < 500) {
-                StoreOperation operation = StoreOperation.random(random);
+                StoreOperation operation = nextOperation(random);
                 log.add(operation);
                 operation.apply(model, store);
                 if (log.size() % 25 == 0) {

@@ -1,0 +1,103 @@
+package io.penstock.storage.file;
+
+import io.penstock.storage.disk.DiskFile;
+import io.penstock.storage.segment.BlockIndex;
+import io.penstock.storage.segment.PagedIndex;
+import io.penstock.storage.segment.SegmentIndex;
+import io.penstock.storage.segment.UnreadableIndexException;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/**
+ * Reads a message and the window behind it, with the index pages that lead there. Made on the loop and run by any thread,
+ * with files of its own. It verifies and reports nothing: the loop does when it loads the message.
+ */
+final class Prefetch implements Runnable {
+    private final StoreContext context;
+    private final FileBlock block;
+    private final SegmentIndex index;
+    private final int delta;
+    private final int count;
+    private final int flushed;
+    private final int version;
+
+    /** Null until a page of the index has to be read. */
+    private DiskFile indexFile;
+
+    private Prefetch(StoreContext context, FileBlock block, int delta) {
+        this.context = context;
+        this.block = block;
+        this.delta = delta;
+        this.count = block.count;
+        this.flushed = block.flushed;
+        this.version = block.version;
+        this.index = switch (block.index()) {
+            case BlockIndex inMemory -> inMemory.snapshot();
+            case PagedIndex paged -> paged.readingFrom(this::indexFile);
+        };
+    }
+
+    /** Null when the message is in memory or not held. */
+    static Prefetch of(StoreContext context, FileBlock block, long sequence) {
+        if (sequence > block.last) {
+            return null;
+        }
+        int delta = (int) (sequence - block.base);
+        if (!(block.index() instanceof PagedIndex paged) || paged.isCached(delta)) {
+            int ordinal = block.liveOrdinal(sequence);
+            if (ordinal < 0 || block.isInMemory(ordinal)) {
+                return null;
+            }
+        }
+        return new Prefetch(context, block, delta);
+    }
+
+    private DiskFile indexFile() throws IOException {
+        if (indexFile == null) {
+            indexFile = context.disk.openRead(block.indexPath);
+        }
+        return indexFile;
+    }
+
+    @Override
+    public void run() {
+        try (Closeable _ = this::closeIndex) {
+            read();
+        } catch (IOException | UnreadableIndexException e) {
+            // The load meets the same error, and reports it.
+        }
+    }
+
+    private void closeIndex() throws IOException {
+        if (indexFile != null) {
+            indexFile.close();
+            indexFile = null;
+        }
+    }
+
+    private void read() throws IOException {
+        int ordinal = index.ceiling(delta);
+        int start = position(ordinal);
+        int end = Math.min(flushed, Math.max(position(ordinal + 1), start + ReadWindows.WINDOW_BYTES));
+        if (end <= start) {
+            return;
+        }
+        if (index instanceof PagedIndex paged) {
+            int behind = ordinal + 1;
+            while (position(behind) < end) {
+                behind++;
+            }
+            paged.cacheRecords(ordinal, behind);
+        }
+        try (DiskFile file = context.openSegment(block.path)) {
+            byte[] bytes = new byte[end - start];
+            file.readFully(ByteBuffer.wrap(bytes), start);
+            context.windows.prefetched.add(new Prefetched.Piece(block, version, start, bytes));
+        }
+    }
+
+    private int position(int ordinal) {
+        return ordinal < count ? index.position(ordinal) : flushed;
+    }
+}

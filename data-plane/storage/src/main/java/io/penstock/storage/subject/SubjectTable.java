@@ -1,0 +1,144 @@
+package io.penstock.storage.subject;
+
+import java.util.Arrays;
+import java.util.SplittableRandom;
+
+/**
+ * Subjects in memory: all by name, and the changed ones in order too. The hash table grows by one bucket at a time
+ * (linear hashing), so no insert moves more than one chain. Once it is frozen, any thread may read it.
+ */
+final class SubjectTable {
+    private static final int PAGE_BITS = 12;
+    private static final int PAGE_BUCKETS = 1 << PAGE_BITS;
+    private static final int FIRST_BUCKETS = 4;
+    private static final int OBJECT_BYTES = 192;
+
+    /** Unknown to tenants, who could otherwise choose subjects that share a bucket. */
+    private static final long SEED = new SplittableRandom().nextLong();
+
+    private final SortedSubjects changed = new SortedSubjects();
+    private Subject[][] pages = {new Subject[FIRST_BUCKETS]};
+    private int buckets = FIRST_BUCKETS;
+    private int mask = FIRST_BUCKETS - 1;
+    private int size;
+    private long subjectBytes;
+
+    long memoryBytes() {
+        return OBJECT_BYTES + subjectBytes + 4L * buckets + changed.memoryBytes();
+    }
+
+    boolean hasChanges() {
+        return !changed.isEmpty();
+    }
+
+    /** The changed subjects from this name on. */
+    SubjectCursor from(String name) {
+        return changed.from(name);
+    }
+
+    Subject get(String name, int hash) {
+        Subject subject = head(bucketOf(hash));
+        while (subject != null && (subject.hash != hash || !subject.name().equals(name))) {
+            subject = subject.nextInBucket;
+        }
+        return subject;
+    }
+
+    static int hash(String name) {
+        return (int) SubjectHash.of(name, SEED);
+    }
+
+    /** Keeps a subject that is as an older level has it. Its hash is set. */
+    void add(Subject subject) {
+        link(subject);
+        subject.inTable = true;
+        subjectBytes += subject.memoryBytes();
+        if (++size > buckets) {
+            split();
+        }
+    }
+
+    /**
+     * Notes a change of a subject, which need not be in the table yet.
+     *
+     * @param bytesBefore its heap before the change
+     */
+    void changed(Subject subject, long bytesBefore) {
+        if (subject.inTable) {
+            subjectBytes += subject.memoryBytes() - bytesBefore;
+        } else {
+            add(subject);
+        }
+        if (!subject.changed) {
+            subject.changed = true;
+            changed.add(subject);
+        }
+    }
+
+    /** Forgets a changed subject. */
+    void remove(Subject subject) {
+        int bucket = bucketOf(subject.hash);
+        Subject before = head(bucket);
+        if (before == subject) {
+            setHead(bucket, subject.nextInBucket);
+        } else {
+            while (before.nextInBucket != subject) {
+                before = before.nextInBucket;
+            }
+            before.nextInBucket = subject.nextInBucket;
+        }
+        changed.remove(subject);
+        subject.nextInBucket = null;
+        subject.inTable = false;
+        subject.changed = false;
+        subjectBytes -= subject.memoryBytes();
+        size--;
+    }
+
+    private int bucketOf(int hash) {
+        int bucket = hash & mask;
+        return bucket < buckets ? bucket : bucket & (mask >>> 1);
+    }
+
+    private Subject head(int bucket) {
+        return pages[bucket >>> PAGE_BITS][bucket & (PAGE_BUCKETS - 1)];
+    }
+
+    private void setHead(int bucket, Subject subject) {
+        pages[bucket >>> PAGE_BITS][bucket & (PAGE_BUCKETS - 1)] = subject;
+    }
+
+    private void link(Subject subject) {
+        int bucket = bucketOf(subject.hash);
+        subject.nextInBucket = head(bucket);
+        setHead(bucket, subject);
+    }
+
+    private void split() {
+        int added = buckets++;
+        if (added > mask) {
+            mask = 2 * mask + 1;
+        }
+        makeRoom(added);
+        int source = added & (mask >>> 1);
+        Subject subject = head(source);
+        setHead(source, null);
+        while (subject != null) {
+            Subject next = subject.nextInBucket;
+            link(subject);
+            subject = next;
+        }
+    }
+
+    private void makeRoom(int bucket) {
+        int page = bucket >>> PAGE_BITS;
+        if (page == pages.length) {
+            pages = Arrays.copyOf(pages, 2 * page);
+        }
+        if (pages[page] == null) {
+            pages[page] = new Subject[PAGE_BUCKETS];
+        } else if (page == 0 && bucket == pages[0].length) {
+            pages[0] = Arrays.copyOf(pages[0], 2 * bucket);
+        }
+    }
+}
