@@ -75,7 +75,17 @@ public interface AccountService {
             Instant lastConnected,
             String clientLang,
             String clientVersion,
-            String clientIp) {}
+            String clientIp) {
+        public LedgerEntry {
+            clientLang = nullIfEmpty(clientLang);
+            clientVersion = nullIfEmpty(clientVersion);
+            clientIp = nullIfEmpty(clientIp);
+        }
+
+        private static String nullIfEmpty(String text) {
+            return "".equals(text) ? null : text;
+        }
+    }
 
     /**
      * A change of a stream or consumer that a NATS client asked for. Texts that do not apply are empty.
@@ -97,7 +107,24 @@ public interface AccountService {
             String clientName,
             int errorCode,
             String error,
-            long dropped) {}
+            long dropped) {
+        ClientChange inAccount(String account) {
+            return new ClientChange(
+                    account,
+                    id,
+                    time,
+                    action,
+                    stream,
+                    consumer,
+                    user,
+                    userName,
+                    host,
+                    clientName,
+                    errorCode,
+                    error,
+                    dropped);
+        }
+    }
 
     AccountStatus putAccount(Reason why, String accountId, AccountSpec spec);
 

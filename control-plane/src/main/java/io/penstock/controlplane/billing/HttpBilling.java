@@ -1,14 +1,21 @@
 package io.penstock.controlplane.billing;
 
-import io.penstock.controlplane.accountservice.SignedRequests;
+import io.penstock.controlplane.accountservice.InternalCalls;
+import io.penstock.controlplane.accountservice.StatementFilter;
 import io.penstock.statement.StatementSecret;
 import io.quarkus.runtime.Startup;
+import io.smallrye.mutiny.Uni;
+import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
+import jakarta.ws.rs.client.Client;
+import jakarta.ws.rs.client.ClientBuilder;
+import jakarta.ws.rs.client.Entity;
+import jakarta.ws.rs.client.Invocation;
+import jakarta.ws.rs.core.GenericType;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.HashMap;
@@ -17,9 +24,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.jboss.logging.Logger;
+import org.jboss.resteasy.reactive.RestResponse;
+import org.jboss.resteasy.reactive.client.api.QuarkusRestClientProperties;
+import org.jboss.resteasy.reactive.client.impl.UniInvoker;
 
 /** Billing over HTTP, with signed statements and a bounded number of calls at a time. */
 @Startup
@@ -28,7 +39,8 @@ public class HttpBilling implements Billing {
     private static final Logger LOG = Logger.getLogger(HttpBilling.class);
     private static final String SECRET = "penstock.billing.secret";
 
-    private final Optional<SignedRequests> requests;
+    private final Optional<URI> url;
+    private final Optional<Client> client;
     private final CallLimits limits = new CallLimits();
     /** An outage is logged when it begins and when it ends, not with every call. */
     private final AtomicBoolean away = new AtomicBoolean();
@@ -38,28 +50,43 @@ public class HttpBilling implements Billing {
             @ConfigProperty(name = "penstock.billing.url") Optional<URI> url,
             @ConfigProperty(name = SECRET) Optional<String> secret,
             Clock clock) {
-        requests = url.map(
-                address -> new SignedRequests(address, StatementSecret.parse(SECRET, secret.orElse("")), clock));
+        this.url = url;
+        this.client = url.map(_ -> newClient(StatementSecret.parse(SECRET, secret.orElse("")), clock));
+    }
+
+    /** Calls are forwarded with any method and path, so this uses the client's fluent API and no interface. */
+    private static Client newClient(StatementSecret secret, Clock clock) {
+        return ClientBuilder.newBuilder()
+                .connectTimeout(InternalCalls.CONNECT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .property(QuarkusRestClientProperties.CONNECTION_POOL_SIZE, InternalCalls.MAX_CONNECTIONS)
+                .register(new StatementFilter(secret, clock))
+                .build();
+    }
+
+    @PreDestroy
+    void close() {
+        client.ifPresent(Client::close);
     }
 
     @Override
     public boolean configured() {
-        return requests.isPresent();
+        return client.isPresent();
     }
 
     @Override
     public Answer call(Call call) {
-        SignedRequests billing = requests.orElseThrow(Billing::notConfigured);
+        Client billing = client.orElseThrow(Billing::notConfigured);
         limits.enter(call.path());
         try {
-            HttpResponse<byte[]> answer =
-                    billing.send(call.why(), call.method(), target(call), call.headers(), call.body(), call.timeout());
+            RestResponse<byte[]> answer = InternalCalls.await(request(billing, call), call.timeout());
             if (away.compareAndSet(true, false)) {
                 LOG.info("billing answers again");
             }
             Map<String, String> headers = new HashMap<>();
-            answer.headers().map().forEach((name, all) -> headers.put(name.toLowerCase(Locale.ROOT), all.getFirst()));
-            return new Answer(answer.statusCode(), headers, answer.body());
+            answer.getStringHeaders()
+                    .forEach((name, all) -> headers.put(name.toLowerCase(Locale.ROOT), all.getFirst()));
+            return new Answer(
+                    answer.getStatus(), headers, answer.hasEntity() ? answer.readEntity(byte[].class) : new byte[0]);
         } catch (IOException unreachable) {
             if (away.compareAndSet(false, true)) {
                 LOG.warnf("billing does not answer (%s): %s", call.why().requestId(), unreachable.getMessage());
@@ -68,6 +95,19 @@ public class HttpBilling implements Billing {
         } finally {
             limits.leave(call.path());
         }
+    }
+
+    /** A plain {@code Response} would arrive with its headers, and its body would then be read without a deadline. */
+    private Uni<RestResponse<byte[]>> request(Client billing, Call call) {
+        Invocation.Builder request = billing.target(url.orElseThrow().resolve("/internal/v1" + target(call)))
+                .request()
+                .property(StatementFilter.REASON, call.why());
+        call.headers().forEach(request::header);
+        return request.rx(UniInvoker.class)
+                .method(
+                        call.method(),
+                        call.body() == null ? null : Entity.json(call.body()),
+                        new GenericType<RestResponse<byte[]>>() {});
     }
 
     private static String target(Call call) {

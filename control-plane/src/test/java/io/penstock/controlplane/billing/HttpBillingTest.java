@@ -3,15 +3,19 @@ package io.penstock.controlplane.billing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.penstock.controlplane.accountservice.AccountService.Reason;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.statement.StatementRejectedException;
 import io.penstock.statement.StatementSecret;
 import io.penstock.statement.StatementSigner;
 import io.penstock.statement.StatementVerifier;
+import io.quarkus.test.junit.QuarkusTest;
+import io.quarkus.test.junit.TestProfile;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -34,6 +38,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The calls to billing, against an HTTP server that answers late or not at all. */
+@QuarkusTest
+@TestProfile(QuickProfile.class)
 class HttpBillingTest {
     private static final String SECRET = "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=";
     private static final Reason WHY = new Reason("usrp_1", "billing.read", "req_1");
@@ -44,6 +50,8 @@ class HttpBillingTest {
     private final Semaphore released = new Semaphore(0);
     private final StatementVerifier verifier =
             new StatementVerifier("control-plane", StatementSecret.parse("secret", SECRET), PATIENCE, PATIENCE);
+    private volatile byte[] received;
+    private volatile Headers receivedHeaders;
     private HttpServer server;
     private HttpBilling billing;
 
@@ -60,6 +68,7 @@ class HttpBillingTest {
     @AfterEach
     void stop() {
         released.release(1000);
+        billing.close();
         server.stop(0);
         threads.close();
     }
@@ -68,16 +77,20 @@ class HttpBillingTest {
     private void answer(HttpExchange exchange) throws IOException {
         try (exchange) {
             URI address = exchange.getRequestURI();
+            received = exchange.getRequestBody().readAllBytes();
+            receivedHeaders = exchange.getRequestHeaders();
             verifier.verify(
                     exchange.getRequestHeaders().getFirst(StatementSigner.HEADER),
                     new StatementVerifier.Request(
-                            exchange.getRequestMethod(),
-                            address.getRawPath(),
-                            address.getRawQuery(),
-                            exchange.getRequestBody().readAllBytes()),
+                            exchange.getRequestMethod(), address.getRawPath(), address.getRawQuery(), received),
                     Instant.now());
             exchange.getResponseHeaders().add("ETag", "\"v1\"");
-            exchange.sendResponseHeaders(409, 0);
+            if (address.getPath().endsWith("empty")) {
+                exchange.sendResponseHeaders(204, -1);
+                return;
+            }
+            exchange.getResponseHeaders().add("Content-Type", "application/json");
+            exchange.sendResponseHeaders(address.getPath().endsWith("ok") ? 200 : 409, 0);
             if (exchange.getRequestURI().getPath().endsWith("hang")) {
                 exchange.getResponseBody().flush();
                 hanging.release();
@@ -97,6 +110,33 @@ class HttpBillingTest {
         assertThat(answer.body())
                 .asString(StandardCharsets.UTF_8)
                 .isEqualTo("/internal/v1/staff/tenants?query=a%26b%3D%C5%81%20%2B%23");
+    }
+
+    @Test
+    void bodyAndHeadersAreForwardedAsTheyAre() {
+        byte[] body = "{ \"name\" : \"Łódź\" }\r\n".getBytes(StandardCharsets.UTF_8);
+        for (String method : List.of("POST", "PUT", "PATCH", "DELETE")) {
+            Billing.Call call = Billing.Call.of(WHY, method, "/orgs/a/budgets")
+                    .withBody(body)
+                    .withHeaders(Map.of("If-Match", "\"v1\""))
+                    .withTimeout(PATIENCE);
+            assertThat(billing.call(call).status()).isEqualTo(409);
+            assertThat(received).isEqualTo(body);
+            assertThat(receivedHeaders.get("If-Match")).containsExactly("\"v1\"");
+            assertThat(receivedHeaders.get("Content-Type")).containsExactly("application/json");
+        }
+        assertThat(billing.call(Billing.Call.of(WHY, "POST", "/orgs/a/lift").withTimeout(PATIENCE))
+                        .status())
+                .isEqualTo(409);
+        assertThat(received).isEmpty();
+    }
+
+    @Test
+    void successfulAnswerKeepsItsBytes() {
+        assertThat(billing.call(get("/ok")).body())
+                .asString(StandardCharsets.UTF_8)
+                .isEqualTo("/internal/v1/ok");
+        assertThat(billing.call(get("/empty")).body()).isEmpty();
     }
 
     @Test

@@ -9,7 +9,7 @@ import java.util.Set;
 /** Real PostgreSQL; everything else behind our own ports in memory. */
 public class QuickProfile implements QuarkusTestProfile {
     /** 32 bytes of zero: good for tests only. */
-    static final String SECRET = "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=";
+    public static final String SECRET = "AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA=";
 
     @Override
     public Map<String, String> getConfigOverrides() {

@@ -1,0 +1,32 @@
+package io.penstock.controlplane.accountservice;
+
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
+import io.smallrye.mutiny.Uni;
+import java.io.IOException;
+import java.time.Duration;
+
+/** What the clients of account-service and billing have in common. */
+public final class InternalCalls {
+    public static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
+
+    /** More than the calls to billing that may run at a time, so that none of them waits for a connection. */
+    public static final int MAX_CONNECTIONS = 256;
+
+    private InternalCalls() {}
+
+    /**
+     * Blocks until the whole answer has arrived, and cancels the request after {@code timeout}. The client's own read timeout
+     * would bound only the pauses between bytes.
+     */
+    public static <T> T await(Uni<T> call, Duration timeout) throws IOException {
+        try {
+            return call.ifNoItem().after(timeout).fail().await().indefinitely();
+        } catch (RuntimeException failed) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw ProblemException.of(ErrorCode.UNAVAILABLE, "The call was interrupted.");
+            }
+            throw new IOException(failed);
+        }
+    }
+}
