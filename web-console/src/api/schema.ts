@@ -2817,6 +2817,10 @@ export interface components {
              */
             state: "active" | "suspended" | "deleted" | "deleting";
             limits: components["schemas"]["AccountLimits"];
+            /** @description The account's own rates; -1 follows the plan. */
+            rate_limits: components["schemas"]["RateLimits"];
+            /** @description What the broker is given: the lower of the account's and the plan's rates. It changes with the plan, without a new ETag. */
+            effective_rate_limits: components["schemas"]["RateLimits"];
             /** @description While true a deletion is refused with 409 deletion_protected. */
             deletion_protection: boolean;
             default_permissions: components["schemas"]["PermissionSet"] | null;
@@ -2839,6 +2843,8 @@ export interface components {
         AccountCreate: {
             name: components["schemas"]["Slug"];
             limits?: components["schemas"]["AccountLimitsPatch"];
+            /** @description Rates below the plan's; null follows the plan. Above the plan's: 409 plan_limit_exceeded. */
+            rate_limits?: components["schemas"]["RateLimitsPatch"] | null;
             /** @description While true a deletion is refused with 409 deletion_protected. */
             deletion_protection?: boolean;
             default_permissions?: components["schemas"]["PermissionSet"] | null;
@@ -2848,6 +2854,8 @@ export interface components {
         AccountPatch: {
             name?: components["schemas"]["Slug"];
             limits?: components["schemas"]["AccountLimitsPatch"];
+            /** @description Rates below the plan's; null follows the plan. Above the plan's: 409 plan_limit_exceeded. */
+            rate_limits?: components["schemas"]["RateLimitsPatch"] | null;
             /** @description While true a deletion is refused with 409 deletion_protected. */
             deletion_protection?: boolean;
             default_permissions?: components["schemas"]["PermissionSet"] | null;
@@ -2983,6 +2991,8 @@ export interface components {
             jwt_ttl: string | null;
             /** @description Such as `team:red`, for `{{tag(team)}}` in the group's template. They go into the next JWT. */
             tags: string[];
+            /** @description The user's own rates, which hold beside the account's. They go into the next JWT. */
+            rate_limits: components["schemas"]["RateLimits"];
             /** @enum {string} */
             state: "active" | "disabled" | "revoked";
             /** Format: int64 */
@@ -3018,6 +3028,8 @@ export interface components {
             jwt_ttl?: string | null;
             /** @description Such as `team:red`, for `{{tag(team)}}` in the group's template. They go into the next JWT. */
             tags?: string[];
+            /** @description The user's own rates, which hold beside the account's. They go into the next JWT. */
+            rate_limits?: components["schemas"]["RateLimitsPatch"] | null;
             /**
              * @description Default: the account's group `default`.
              * @example skg_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
@@ -3092,6 +3104,8 @@ export interface components {
              * @example skg_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
              */
             signing_key_group_id?: string | null;
+            /** @description The user's own rates, which hold beside the account's. */
+            rate_limits?: components["schemas"]["RateLimitsPatch"] | null;
             /** @description Public user nkey (U…) whose seed stays with you. Left out: a key is made and its seed is in `creds`, once. */
             public_key?: string | null;
             /**
@@ -4529,6 +4543,8 @@ export interface components {
             jwt_ttl?: string | null;
             /** @description Such as `team:red`, for `{{tag(team)}}` in the group's template. They go into the next JWT. */
             tags?: string[];
+            /** @description The user's own rates, which hold beside the account's. They go into the next JWT. */
+            rate_limits?: components["schemas"]["RateLimitsPatch"] | null;
         };
         RotateCredentialRequest: {
             /** @description Without it a key is made. */
@@ -5405,10 +5421,10 @@ export interface components {
          */
         Meter: "egress_bytes" | "ingress_bytes" | "messages_out" | "messages_in" | "storage_byte_seconds" | "connections_max";
         /**
-         * @description The first eight are pooled per organisation, the others are ceilings for each account.
+         * @description The first eight are pooled per organisation, the others are ceilings for each account. The last four are rates on each node; where limits are given by name, a rate that is left out is unlimited.
          * @enum {string}
          */
-        LimitName: "accounts" | "projects" | "members" | "connections" | "storage_bytes" | "memory_bytes" | "streams" | "consumers" | "subscriptions" | "payload_bytes" | "imports" | "exports" | "leaf_nodes" | "max_ack_pending";
+        LimitName: "accounts" | "projects" | "members" | "connections" | "storage_bytes" | "memory_bytes" | "streams" | "consumers" | "subscriptions" | "payload_bytes" | "imports" | "exports" | "leaf_nodes" | "max_ack_pending" | "messages_per_second" | "bytes_per_second" | "api_calls_per_second" | "connects_per_second";
         /**
          * @description No state deletes data by itself.
          * @enum {string}
@@ -5553,6 +5569,7 @@ export interface components {
             /** @description True until the broker has received a changed restriction. */
             enforcing: boolean;
             limits: components["schemas"]["Limit"][];
+            rate_limits: components["schemas"]["PlanRateLimit"][];
         };
         /** @description A limit of the new plan that the organisation is over. */
         Excess: {
@@ -6277,6 +6294,68 @@ export interface components {
             restriction: "none" | "block_growth" | "stop_publish" | "stop_all";
             /** @enum {string|null} */
             reason: "payment_overdue" | "budget_exceeded" | "allowance_used" | "abuse" | "legal" | "other" | null;
+        };
+        /** @description Each is a number a second on each node, with a burst of one second; -1 is unlimited. A client above a rate is slowed down, and nothing is dropped. */
+        RateLimits: {
+            /**
+             * Format: int64
+             * @description Messages published.
+             */
+            messages: number;
+            /**
+             * Format: int64
+             * @description Bytes of headers and payloads published.
+             */
+            bytes: number;
+            /**
+             * Format: int64
+             * @description Requests to the JetStream API, without pulls and direct gets.
+             */
+            api_calls: number;
+            /**
+             * Format: int64
+             * @description New connections.
+             */
+            connects: number;
+        };
+        /** @description Each is a number a second on each node, from 1 to 10^12. What is left out stays; -1 or null removes a limit. */
+        RateLimitsPatch: {
+            /**
+             * Format: int64
+             * @description Messages published.
+             */
+            messages?: number | null;
+            /**
+             * Format: int64
+             * @description Bytes of headers and payloads published.
+             */
+            bytes?: number | null;
+            /**
+             * Format: int64
+             * @description Requests to the JetStream API, without pulls and direct gets.
+             */
+            api_calls?: number | null;
+            /**
+             * Format: int64
+             * @description New connections.
+             */
+            connects?: number | null;
+        };
+        /** @description The most that each account may do in a second on each node. */
+        PlanRateLimit: {
+            name: components["schemas"]["LimitName"];
+            /**
+             * Format: int64
+             * @description With overrides; -1 is unlimited.
+             */
+            allowed: number;
+            /**
+             * Format: int64
+             * @description What the plan alone allows.
+             */
+            plan_allowed: number;
+            /** Format: date-time */
+            override_expires_at: string | null;
         };
     };
     responses: {

@@ -7,6 +7,9 @@ import io.penstock.accountservice.account.ClaimsBuilder;
 import io.penstock.accountservice.store.Accounts;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.Export;
+import io.penstock.claims.InvalidTokenException;
+import io.penstock.claims.JwtDecoder;
+import io.penstock.claims.RateLimits;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import io.quarkus.test.common.QuarkusTestResource;
 import io.quarkus.test.junit.QuarkusTest;
@@ -75,6 +78,49 @@ class SignedClaimsTest {
 
         assertThat(claims().tags()).isEqualTo(tags);
         assertThat(claims().limits().connections()).isZero();
+    }
+
+    @Test
+    void ratesAreSignedIntoTheAccountAndTakenOutAgain() {
+        Map<String, Object> wish = Wishes.account(1, "acme", "active");
+        wish.put("rate_limits", Map.of("messages", 100, "bytes", -1, "api_calls", 5));
+
+        assertThat(controlPlane.put("/accounts/" + account, wish).status()).isEqualTo(201);
+        assertThat(controlPlane.put("/accounts/" + account, wish).status()).isEqualTo(200);
+        assertThat(claims().tags())
+                .containsExactly("plan:free", "penstock-rate:messages:100", "penstock-rate:api_calls:5");
+
+        assertThat(put(2).status()).isEqualTo(200);
+        assertThat(claims().tags()).containsExactly("plan:free");
+    }
+
+    @Test
+    void ratesAreSignedIntoAUser() throws InvalidTokenException {
+        Answer issued = issue("rate_limits", Map.of("bytes", 1024, "connects", 2));
+
+        assertThat(RateLimits.fromTags(JwtDecoder.decodeUser(issued.text("jwt")).tags()))
+                .isEqualTo(new RateLimits(-1, 1024, -1, 2));
+    }
+
+    @Test
+    void rateOfZeroAndRateAsATagAreNotSigned() {
+        assertThat(issue("rate_limits", Map.of("bytes", 0)).text("detail")).contains("'bytes' must be at least 1");
+        assertThat(issue("tags", List.of("Penstock-Rate:bytes:x")).text("detail"))
+                .contains("use rate_limits");
+
+        Map<String, Object> wish = Wishes.account(2, "acme", "active");
+        wish.put("rate_limits", Map.of("messages", 0));
+        assertThat(controlPlane.put("/accounts/" + account, wish).status()).isEqualTo(422);
+        assertThat(claims().tags()).containsExactly("plan:free");
+    }
+
+    private Answer issue(String field, Object value) {
+        put(1);
+        String group = "/accounts/" + account + "/signing-key-groups/g";
+        controlPlane.put(group, Wishes.group("g", List.of(), List.of()));
+        Map<String, Object> wish = Wishes.issue("iss_" + UUID.randomUUID(), "app", null);
+        wish.put(field, value);
+        return controlPlane.post(group + "/issue", wish);
     }
 
     private Answer put(long generation, String... exports) {

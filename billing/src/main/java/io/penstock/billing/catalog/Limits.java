@@ -15,8 +15,17 @@ public final class Limits {
     public static final List<String> CEILINGS =
             List.of("subscriptions", "payload_bytes", "imports", "exports", "leaf_nodes", "max_ack_pending");
 
-    public static final List<String> ALL =
+    /** Those that every plan sets. */
+    public static final List<String> REQUIRED =
             Stream.concat(POOLED.stream(), CEILINGS.stream()).toList();
+
+    /** The most that one account may do in a second on each node. These are optional: one that is left out is unlimited. */
+    public static final List<String> RATES =
+            List.of("messages_per_second", "bytes_per_second", "api_calls_per_second", "connects_per_second");
+
+    /** Every name that a plan or an override may set. */
+    public static final List<String> ALL =
+            Stream.concat(REQUIRED.stream(), RATES.stream()).toList();
 
     private Limits() {}
 

@@ -103,17 +103,31 @@ final class PlanReader {
             value.allowing(Limits.ALL);
         }
         Map<String, Long> limits = new LinkedHashMap<>();
-        for (String name : Limits.ALL) {
+        for (String name : Limits.REQUIRED) {
             limits.put(name, none ? Limits.UNLIMITED : limit(value.required(name)));
         }
+        for (String name : none ? List.<String>of() : Limits.RATES) {
+            value.optional(name)
+                    .map(PlanReader::rate)
+                    .filter(rate -> rate != Limits.UNLIMITED)
+                    .ifPresent(rate -> limits.put(name, rate));
+        }
         return Collections.unmodifiableMap(limits);
+    }
+
+    private static long rate(YamlValue value) {
+        long rate = limit(value);
+        if (rate == 0) {
+            throw value.mistake(value.name() + " must be above 0, or unlimited");
+        }
+        return rate;
     }
 
     private static long limit(YamlValue value) {
         if (value.is("unlimited") || value.is("-1")) {
             return Limits.UNLIMITED;
         }
-        return value.name().endsWith("_bytes") ? Scalars.bytes(value) : Scalars.count(value);
+        return value.name().contains("bytes") ? Scalars.bytes(value) : Scalars.count(value);
     }
 
     private static Dunning dunning(YamlValue value) {

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 /**
  * One version of a plan.
  *
- * @param limits every name of {@link Limits#ALL}, in that order
+ * @param limits every name of {@link Limits#REQUIRED}, in that order, then the rates that are limited
  * @param prices a month, in minor units, by currency; empty if there is no monthly fee
  * @param dunning null if unpaid invoices never restrict the organisation
  * @param moveTo the version that subscribers are moved to after notice, or null

@@ -45,7 +45,7 @@ public class Overrides {
 
     public void put(String orgId, LimitOverride override) {
         requireKnown(override.limit());
-        long least = NEVER_ZERO.contains(override.limit()) ? 1 : 0;
+        long least = NEVER_ZERO.contains(override.limit()) || Limits.RATES.contains(override.limit()) ? 1 : 0;
         if (override.value() != Limits.UNLIMITED && (override.value() < least || override.value() > MAX_VALUE)) {
             throw Problem.invalid("value", least + " to " + MAX_VALUE + ", or -1 for unlimited");
         }

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 public record Excess(String limit, long allowed, long used) {
     /** Only limits that the change lowers count. An override holds on every plan, so it is never lowered. */
     static List<Excess> of(PlanVersion from, PlanVersion to, Map<String, Long> overrides, Map<String, Long> used) {
-        return Limits.ALL.stream()
+        return Limits.REQUIRED.stream()
                 .filter(limit -> !overrides.containsKey(limit))
                 .filter(limit ->
                         Limits.exceeds(from.limits().get(limit), to.limits().get(limit)))

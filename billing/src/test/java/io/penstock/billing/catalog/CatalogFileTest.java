@@ -11,13 +11,15 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class CatalogFileTest {
-    private static final String SHIPPED = new String(CatalogFile.shipped(), UTF_8);
+    private static final String SHIPPED = TestingCatalog.firstVersions();
 
     private static CatalogFile parse(String text) {
         return CatalogFile.parse("plans.yaml", text.getBytes(UTF_8));
@@ -41,7 +43,7 @@ class CatalogFileTest {
 
     @Test
     void readsTheShippedPlans() {
-        PriceBook book = parse(SHIPPED).book();
+        PriceBook book = parse(new String(CatalogFile.shipped(), UTF_8)).book();
 
         assertThat(book.plans()).containsOnlyKeys("free", "developer", "pro", "unlimited");
         assertThat(book.taxRates()).isEmpty();
@@ -56,6 +58,28 @@ class CatalogFileTest {
                 .isEqualByComparingTo("1000");
         assertThat(book.version("unlimited", 1).limits().values()).hasSize(14).containsOnly(Limits.UNLIMITED);
         assertThat(book.version("unlimited", 1).dunning()).isNull();
+    }
+
+    @Test
+    void secondVersionsAddRatesAndFirstVersionsKeepTheTermsThatWereSold() {
+        PriceBook book = parse(new String(CatalogFile.shipped(), UTF_8)).book();
+        for (String plan : List.of("free", "developer", "pro")) {
+            Map<String, String> first = book.version(plan, 1).terms("USD");
+            assertThat(first.keySet()).noneMatch(term -> term.endsWith("_per_second"));
+            assertThat(book.version(plan, 2).terms("USD"))
+                    .containsAllEntriesOf(first)
+                    .hasSize(first.size() + Limits.RATES.size());
+        }
+        assertThat(book.defaultVersion().limits()).containsEntry("bytes_per_second", 50L << 20);
+    }
+
+    @Test
+    void rateCannotBeAddedToASoldVersionUnlessItIsUnlimited() {
+        parse(edited("members: 15", "members: 15~          connects_per_second: unlimited"))
+                .requireUnchanged(sold("developer"));
+        CatalogFile limited = parse(edited("members: 15", "members: 15~          connects_per_second: 9"));
+        assertThatThrownBy(() -> limited.requireUnchanged(sold("developer")))
+                .hasMessageContaining("limits.connects_per_second was absent and is 9");
     }
 
     @Test
@@ -101,6 +125,8 @@ class CatalogFileTest {
             members: 5 | members: 5: 6 | 0 | not valid YAML
             members: 5 | members: *five | 0 | not valid YAML
             members: 5 | '' | -3 | limits lacks `members`
+            members: 5 | 'members: 5~          messages_per_second: 0' | 1 | must be above 0, or unlimited
+            members: 5 | 'members: 5~          bytes_per_second: 10' | 1 | needs a unit
             consumers: 1500 | consumers: 1,500 | 0 | could mean 1500 or 1.5
             consumers: 1500 | consumers: 2.000 | 0 | could mean 2000 or 2
             15 GiB | 15 GiBs | 0 | unknown unit `GiBs`

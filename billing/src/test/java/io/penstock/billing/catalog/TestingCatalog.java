@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.UUID;
 
 /**
- * Edits the running service's catalogue: the shipped file with tax rates for NZ (15%) and IS (24%) and with the plans
+ * Edits the running service's catalogue: the first versions of the shipped plans, with tax rates for NZ (15%) and IS (24%) and with the plans
  * that tests add. Sold plans cannot be removed, so {@link #withdraw} only hides them.
  */
 @Singleton
@@ -25,6 +25,11 @@ public class TestingCatalog {
     public static String version(int number, int price, String more) {
         return "{ version: %d, price: { USD: %2$d, EUR: %2$d, GBP: %2$d, JPY: %2$d }, limits: unlimited, dunning: none, %3$s }"
                 .formatted(number, price, more);
+    }
+
+    /** The shipped file without later versions of its plans, so that tests do not change when one is added. */
+    static String firstVersions() {
+        return new String(CatalogFile.shipped(), UTF_8).replaceAll("(?m)^ {6}- version: (?!1$).*\\n(?: {8}.*\\n)+", "");
     }
 
     /** Returns the new plan's key. */
@@ -50,8 +55,8 @@ public class TestingCatalog {
     }
 
     String text() {
-        StringBuilder text = new StringBuilder(
-                new String(CatalogFile.shipped(), UTF_8).replace("tax_rates:", "tax_rates: { NZ: 15%, IS: 24% }"));
+        StringBuilder text =
+                new StringBuilder(firstVersions().replace("tax_rates:", "tax_rates: { NZ: 15%, IS: 24% }"));
         versions.forEach(
                 (key, list) -> text.append("  %s: { name: Test, description: Test, public: %s, versions: [%s] }\n"
                         .formatted(key, onSale.get(key), list)));

@@ -77,6 +77,22 @@ class EntitlementTest extends PayingTest {
     }
 
     @Test
+    void rateIsInTheEntitlementOnlyWhileAPlanOrAnOverrideSetsIt() {
+        Org org = newOrg();
+        assertThat(entitlement(org).get("limits").has("messages_per_second")).isFalse();
+
+        override(org, "messages_per_second", "{\"value\":0,\"note\":\"x\"}").expect(422);
+        override(org, "messages_per_second", "{\"value\":500,\"note\":\"Flood\"}")
+                .expect(200);
+        assertThat(entitlement(org).at("/limits/messages_per_second").asLong()).isEqualTo(500);
+        assertThat(entitlement(org).get("plan_limits").has("messages_per_second"))
+                .isFalse();
+
+        api().delete("/staff/tenants/" + org.id() + "/overrides/messages_per_second");
+        assertThat(entitlement(org).get("limits").has("messages_per_second")).isFalse();
+    }
+
+    @Test
     void badOverridesAreRefusedWithTheCause() {
         Org org = newOrg();
         assertThat(override(org, "acounts", "{\"value\":9,\"note\":\"x\"}")

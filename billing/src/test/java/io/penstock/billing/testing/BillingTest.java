@@ -1,5 +1,6 @@
 package io.penstock.billing.testing;
 
+import io.penstock.billing.catalog.TestingCatalog;
 import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.customer.Customers;
 import io.penstock.billing.customer.Directory;
@@ -15,6 +16,7 @@ import java.net.URI;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
 
 /**
  * Base of every {@code @QuarkusTest}. All share one service, database and clock, and the clock only moves forward. A
@@ -34,8 +36,16 @@ public abstract class BillingTest {
     @Inject
     protected Directory directory;
 
+    @Inject
+    TestingCatalog testingCatalog;
+
     @TestHTTPResource
     URI base;
+
+    @BeforeEach
+    void loadCatalog() {
+        testingCatalog.withdraw();
+    }
 
     /** An organisation with one project and one account. */
     public record Org(String id, String projectId, String accountId, String publicKey) {

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.account;
 
+import io.penstock.claims.RateLimits;
 import io.penstock.controlplane.tenancy.TenantEntity;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
@@ -28,6 +29,14 @@ public class AccountEntity extends TenantEntity {
 
     /** JSON of {@link AccountLimits}. */
     public String limits;
+
+    /** The account's own rates. */
+    @Column(name = "rate_limits")
+    public RateLimits rateLimits = RateLimits.NONE;
+
+    /** The plan's rates. They are copied here because account-service takes only one content for each generation. */
+    @Column(name = "plan_rate_limits")
+    public RateLimits planRateLimits = RateLimits.NONE;
 
     @Column(name = "deletion_protection")
     public boolean deletionProtection;
@@ -85,4 +94,9 @@ public class AccountEntity extends TenantEntity {
 
     @Column(name = "updated_at")
     public Instant updatedAt;
+
+    /** The rates in the claims: the lower of its own and the plan's. */
+    public RateLimits effectiveRateLimits() {
+        return rateLimits.min(planRateLimits);
+    }
 }

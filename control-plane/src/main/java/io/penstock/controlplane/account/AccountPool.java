@@ -2,6 +2,7 @@ package io.penstock.controlplane.account;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.penstock.claims.RateLimits;
 import io.penstock.controlplane.plan.Amounts;
 import io.penstock.controlplane.plan.Entitlement;
 import io.penstock.controlplane.plan.Limit;
@@ -47,9 +48,17 @@ public class AccountPool implements PooledAccounts {
     void admit(Room room, AccountEntity row) {
         room.requireShare(row.id, Amounts.NONE, share(row));
         room.requireFewDeleted();
+        setRates(room, row, RateLimits.NONE, row.rateLimits);
         row.restriction = room.entitlement().restrictionOf(row.projectId);
         row.restrictionGeneration = row.restriction == null ? 0 : row.desiredGeneration;
         row.pooled = room.entitlement().boundsJetStream();
+    }
+
+    /** Checks and sets an account's own rates. */
+    public void setRates(Room room, AccountEntity row, RateLimits before, RateLimits next) {
+        room.requireRates(before, next);
+        row.rateLimits = next;
+        row.planRateLimits = room.entitlement().allowedRates();
     }
 
     /** Checks new limits. What they give up stays held until the broker has them. */
@@ -138,19 +147,21 @@ public class AccountPool implements PooledAccounts {
                 .toList();
     }
 
-    /** Both tags are stored with the account, because account-service takes only one content for each generation. */
+    /** These are stored with the account, because account-service takes only one content for each generation. */
     @Override
     public void restrict(Scope scope, Entitlement entitlement) {
         for (AccountEntity row : accounts.list("orgId = ?1 and state <> 'deleting' order by id", scope.orgId())) {
             String restriction = entitlement.restrictionOf(row.projectId);
             boolean same = Objects.equals(restriction, row.restriction);
-            if (!same || row.pooled != entitlement.boundsJetStream()) {
+            RateLimits rates = entitlement.allowedRates();
+            if (!same || row.pooled != entitlement.boundsJetStream() || !rates.equals(row.planRateLimits)) {
                 long generation = queue.touch(scope.orgId(), row.id);
                 accounts.update(
-                        "restriction = ?1, restrictionGeneration = ?2, pooled = ?3 where id = ?4",
+                        "restriction = ?1, restrictionGeneration = ?2, pooled = ?3, planRateLimits = ?4 where id = ?5",
                         restriction,
                         same ? row.restrictionGeneration : generation,
                         entitlement.boundsJetStream(),
+                        rates,
                         row.id);
             }
         }

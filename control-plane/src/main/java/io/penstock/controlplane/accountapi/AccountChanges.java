@@ -3,6 +3,7 @@ package io.penstock.controlplane.accountapi;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.claims.RateLimits;
 import io.penstock.controlplane.account.AccountEntity;
 import io.penstock.controlplane.account.AccountLimits;
 import io.penstock.controlplane.account.AccountPool;
@@ -11,6 +12,7 @@ import io.penstock.controlplane.account.AccountUse;
 import io.penstock.controlplane.account.AccountViews;
 import io.penstock.controlplane.account.Accounts;
 import io.penstock.controlplane.account.DefaultLimits;
+import io.penstock.controlplane.account.RateLimitsPatch;
 import io.penstock.controlplane.account.SubjectMapping;
 import io.penstock.controlplane.account.SyncQueue;
 import io.penstock.controlplane.audit.Audit;
@@ -118,6 +120,7 @@ public class AccountChanges {
         if (form.limits() != null) {
             row.limits = factory.write(form.limits().onto(fitted.account(), fitted));
         }
+        row.rateLimits = RateLimitsPatch.apply(form.rateLimits(), RateLimits.NONE);
         if (form.defaultPermissions() != null) {
             row.defaultPermissions = factory.write(form.defaultPermissions().withDefaults());
         }
@@ -134,7 +137,7 @@ public class AccountChanges {
             ObjectNode raw,
             AccountResource.AccountPatch patch,
             AccountUse.Use use) {
-        Room room = patch.limits() == null ? null : pool.room(scope);
+        Room room = patch.limits() == null && patch.rateLimits() == null ? null : pool.room(scope);
         AccountEntity row = accounts.get(scope, id);
         scope.require(Permission.ACCOUNTS_WRITE);
         Etags.check(ifMatch, Etags.ofVersion(row.version));
@@ -144,6 +147,7 @@ public class AccountChanges {
         if (patch.limits() != null) {
             change.limits(scope, room, patch.limits().onto(change.before.limits(), new DefaultLimits(room, id)), use);
         }
+        change.rates(room, RateLimitsPatch.apply(patch.rateLimits(), row.rateLimits));
         if (raw.has("default_permissions")) {
             change.permissions(patch.defaultPermissions());
         }
@@ -206,6 +210,14 @@ public class AccountChanges {
                 shares.change(scope, room, row, next);
                 made.put("limits", Map.of("from", before.limits(), "to", next));
                 row.limits = factory.write(next);
+                broker = true;
+            }
+        }
+
+        void rates(Room room, RateLimits next) {
+            if (!next.equals(before.rateLimits())) {
+                shares.setRates(room, row, before.rateLimits(), next);
+                made.put("rate_limits", Map.of("from", before.rateLimits(), "to", next));
                 broker = true;
             }
         }

@@ -1,6 +1,8 @@
 package io.penstock.controlplane.accountapi;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.claims.RateLimits;
 import io.penstock.controlplane.account.AccountEntity;
 import io.penstock.controlplane.account.AccountLimits;
 import io.penstock.controlplane.account.AccountRepository;
@@ -132,6 +134,8 @@ public class AccountResource {
             String publicKey,
             String state,
             AccountLimits limits,
+            RateLimits rateLimits,
+            RateLimits effectiveRateLimits,
             boolean deletionProtection,
             PermissionSet defaultPermissions,
             List<SubjectMapping> mappings,
@@ -152,6 +156,8 @@ public class AccountResource {
                     row.publicKey,
                     row.state,
                     views.limits(row),
+                    row.rateLimits,
+                    row.effectiveRateLimits(),
                     row.deletionProtection,
                     views.defaultPermissions(row),
                     views.mappings(row),
@@ -173,6 +179,8 @@ public class AccountResource {
                     publicKey,
                     state,
                     limits,
+                    rateLimits,
+                    effectiveRateLimits,
                     deletionProtection,
                     defaultPermissions,
                     mappings,
@@ -192,6 +200,7 @@ public class AccountResource {
             String name,
 
             AccountLimitsPatch limits,
+            JsonNode rateLimits,
             Boolean deletionProtection,
             PermissionSet defaultPermissions,
             List<SubjectMapping> mappings) {}
@@ -202,6 +211,7 @@ public class AccountResource {
             String name,
 
             AccountLimitsPatch limits,
+            JsonNode rateLimits,
             Boolean deletionProtection,
             PermissionSet defaultPermissions,
             List<SubjectMapping> mappings) {}

@@ -1,6 +1,7 @@
 package io.penstock.controlplane.accountservice;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.claims.RateLimits;
 import java.time.Instant;
 import java.util.List;
 
@@ -17,12 +18,17 @@ public interface AccountService {
             long generation,
             String name,
             JsonNode limits,
+            RateLimits rateLimits,
             JsonNode defaultPermissions,
             JsonNode exports,
             JsonNode imports,
             JsonNode mappings,
             List<String> tags,
-            String state) {}
+            String state) {
+        public AccountSpec {
+            rateLimits = nullIfUnlimited(rateLimits);
+        }
+    }
 
     /** Where an account or a group stands. `syncState` is syncing, synced or failed. */
     record AccountStatus(
@@ -48,9 +54,14 @@ public interface AccountService {
             String name,
             String publicKey,
             List<String> tags,
+            RateLimits rateLimits,
             long ttlSeconds,
             String channel,
-            String issuedBy) {}
+            String issuedBy) {
+        public IssueCommand {
+            rateLimits = nullIfUnlimited(rateLimits);
+        }
+    }
 
     /** The JWT; `creds` holds a seed or is null. */
     record Issued(String userPublicKey, String jti, String jwt, String creds, Instant issuedAt, Instant expiresAt) {
@@ -165,4 +176,9 @@ public interface AccountService {
 
     /** The capacity and use of each node that answers. */
     List<JsonNode> nodes(Reason why);
+
+    /** No rates are sent as no field, so an account from before rates existed keeps the content of its generation. */
+    private static RateLimits nullIfUnlimited(RateLimits limits) {
+        return limits == null || limits.unlimited() ? null : limits;
+    }
 }

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.credential;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.account.AccountRepository;
 import io.penstock.controlplane.accountservice.AccountService;
@@ -109,6 +110,7 @@ public class CredentialResource {
             Boolean disabled,
             String jwtTtl,
             List<String> tags,
+            JsonNode rateLimits,
             String signingKeyGroupId) {}
 
     /** What may be changed. */
@@ -118,7 +120,8 @@ public class CredentialResource {
 
             Boolean disabled,
             String jwtTtl,
-            List<String> tags) {}
+            List<String> tags,
+            JsonNode rateLimits) {}
 
     /** What to issue; without a key one is made. */
     public record IssueRequest(
@@ -147,6 +150,7 @@ public class CredentialResource {
             String name,
 
             String signingKeyGroupId,
+            JsonNode rateLimits,
 
             @Pattern(regexp = Names.USER_KEY, message = Names.USER_KEY_RULE)
             String publicKey,
@@ -198,8 +202,8 @@ public class CredentialResource {
     @Consumes("application/json")
     public Response create(@PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, byte[] body) {
         UserCreate form = bodies.read(body, UserCreate.class);
-        Users.Settings settings =
-                new Users.Settings(form.name(), form.signingKeyGroupId(), form.disabled(), form.jwtTtl(), form.tags());
+        Users.Settings settings = new Users.Settings(
+                form.name(), form.signingKeyGroupId(), form.disabled(), form.jwtTtl(), form.tags(), form.rateLimits());
         Function<Scope, Outcome<CredentialViews.User>> work =
                 scope -> Outcome.created(views.user(userChanges.create(scope, account, settings)));
         return commands.create(account, dryRun, body, "/v1/users/", work);
@@ -363,7 +367,8 @@ public class CredentialResource {
             @PathParam("account") String account, @QueryParam("dry_run") boolean dryRun, byte[] body) {
         CredentialCreate form = bodies.read(body, CredentialCreate.class);
         Issuing.Wish wish = new Issuing.Wish(form.publicKey(), Issuing.ttl(form.ttl()), null);
-        Users.Settings settings = new Users.Settings(form.name(), form.signingKeyGroupId(), null, null, null);
+        Users.Settings settings =
+                new Users.Settings(form.name(), form.signingKeyGroupId(), null, null, null, form.rateLimits());
         if (dryRun) {
             return Response.ok(dryRuns.of(
                             account,

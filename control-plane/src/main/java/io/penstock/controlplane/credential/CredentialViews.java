@@ -1,5 +1,6 @@
 package io.penstock.controlplane.credential;
 
+import io.penstock.claims.RateLimits;
 import io.penstock.controlplane.account.Accounts;
 import io.penstock.controlplane.account.SyncView;
 import io.penstock.controlplane.group.GroupEntity;
@@ -63,6 +64,7 @@ public class CredentialViews {
             boolean disabled,
             String jwtTtl,
             List<String> tags,
+            RateLimits rateLimits,
             String state,
             long issuanceCount,
             Instant lastIssuedAt,
@@ -155,6 +157,7 @@ public class CredentialViews {
                 row.disabled,
                 row.jwtTtl,
                 UserTags.read(row.tags),
+                row.rateLimits,
                 row.disabled ? "disabled" : row.state,
                 given.size(),
                 latest(given.stream(), issuance -> issuance.issuedAt),

@@ -171,6 +171,7 @@ public class Issuing {
                             plan.user().name,
                             wish.publicKey(),
                             UserTags.read(plan.user().tags),
+                            plan.user().rateLimits,
                             life(plan.user(), wish).toSeconds(),
                             channel(who),
                             who.userId()));

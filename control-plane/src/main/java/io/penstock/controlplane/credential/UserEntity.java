@@ -1,5 +1,6 @@
 package io.penstock.controlplane.credential;
 
+import io.penstock.claims.RateLimits;
 import io.penstock.controlplane.tenancy.TenantEntity;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
@@ -29,6 +30,10 @@ public class UserEntity extends TenantEntity {
 
     /** Tags with line ends between. */
     public String tags = "";
+
+    /** The user's own rates, for the next JWT. */
+    @Column(name = "rate_limits")
+    public RateLimits rateLimits = RateLimits.NONE;
 
     /** A deleted user keeps its row, without a group, for the ledger. */
     @Column(name = "deleted_at")

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.credential;
 
+import io.penstock.claims.RateLimits;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import java.util.List;
@@ -24,6 +25,13 @@ final class UserTags {
                     "tags",
                     "value",
                     "at most " + MOST + ", each with 1 to " + LONGEST + " characters and no commas or line ends");
+        }
+        if (tags.stream().anyMatch(RateLimits::isTag)) {
+            throw ProblemException.invalidField(
+                    ErrorCode.VALIDATION_FAILED,
+                    "tags",
+                    "reserved",
+                    "penstock-rate is reserved; set rate_limits instead");
         }
         return String.join("\n", tags);
     }

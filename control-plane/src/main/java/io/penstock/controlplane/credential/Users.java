@@ -1,7 +1,10 @@
 package io.penstock.controlplane.credential;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.claims.RateLimits;
 import io.penstock.controlplane.account.AccountRepository;
+import io.penstock.controlplane.account.RateLimitsPatch;
 import io.penstock.controlplane.accountservice.AccountService;
 import io.penstock.controlplane.audit.Audit;
 import io.penstock.controlplane.command.Outcome;
@@ -53,7 +56,8 @@ public class Users {
     Clock clock;
 
     /** What a new user is; all but the name may be null. */
-    record Settings(String name, String groupId, Boolean disabled, String jwtTtl, List<String> tags) {}
+    record Settings(
+            String name, String groupId, Boolean disabled, String jwtTtl, List<String> tags, JsonNode rateLimits) {}
 
     UserEntity create(Scope scope, String accountId, Settings settings) {
         accounts.get(scope, accountId);
@@ -69,6 +73,7 @@ public class Users {
         user.disabled = settings.disabled() != null && settings.disabled();
         user.jwtTtl = settings.jwtTtl();
         user.tags = settings.tags() == null ? "" : UserTags.write(settings.tags());
+        user.rateLimits = RateLimitsPatch.apply(settings.rateLimits(), RateLimits.NONE);
         user.createdAt = clock.instant();
         user.updatedAt = user.createdAt;
         locator.add(user.id, scope.orgId(), accountId);
@@ -104,12 +109,21 @@ public class Users {
                 row.tags = tags;
             }
         }
+        RateLimits rates = RateLimitsPatch.apply(patch.rateLimits(), row.rateLimits);
+        if (!rates.equals(row.rateLimits)) {
+            changed.put("rate_limits", Map.of("from", row.rateLimits, "to", rates));
+            row.rateLimits = rates;
+        }
         if (!changed.isEmpty()) {
             row.updatedAt = clock.instant();
             users.flush();
             audit.success(scope, "user.updated", "/v1/users/" + id, Audit.named(row.name, changed));
         }
         Outcome<CredentialViews.User> outcome = Outcome.changed(before, views.user(row));
+        if (changed.containsKey("rate_limits") && !issuances.open(id).isEmpty()) {
+            outcome = outcome.warning(
+                    "Credentials that are already issued keep their rate limits. Rotate them to apply the new ones.");
+        }
         boolean disables = row.disabled && !before.disabled();
         return disables
                 ? outcome.affecting(

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.plan;
 
+import io.penstock.claims.RateLimits;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +10,8 @@ import java.util.stream.Stream;
 
 /**
  * What billing allows an organisation, in the form of billing's API. {@code generation} is 0 until billing has named the
- * organisation. A document that lacks a limit is refused, since no value could safely stand in for it.
+ * organisation. A document that lacks a limit is refused, since no value could safely stand in for it. Rates are
+ * the exception: earlier releases and plan versions have none, so one that is left out is unlimited.
  */
 public record Entitlement(
         String orgId,
@@ -44,25 +46,32 @@ public record Entitlement(
 
         /** The Free plan of the shipped catalogue. */
         static final InitialPlan FREE = new InitialPlan(
-                new PlanRef("free", 1, "Free"),
-                Amounts.of(limit -> switch (limit) {
-                            case ACCOUNTS, PROJECTS -> 3;
-                            case MEMBERS -> 5;
-                            case CONNECTIONS, STREAMS -> 150;
-                            case STORAGE_BYTES -> 15L << 30;
-                            case MEMORY_BYTES -> 384L << 20;
-                            case CONSUMERS -> 1_500;
-                            case SUBSCRIPTIONS -> 10_000;
-                            case PAYLOAD_BYTES -> 1L << 20;
-                            case IMPORTS, EXPORTS -> 20;
-                            case LEAF_NODES -> 4;
-                            case MAX_ACK_PENDING -> 20_000;
-                        })
-                        .toWire());
+                new PlanRef("free", 2, "Free"),
+                withRates(new RateLimits(50_000, 50L << 20, 1_000, 200), Amounts.of(limit -> switch (limit) {
+                    case ACCOUNTS, PROJECTS -> 3;
+                    case MEMBERS -> 5;
+                    case CONNECTIONS, STREAMS -> 150;
+                    case STORAGE_BYTES -> 15L << 30;
+                    case MEMORY_BYTES -> 384L << 20;
+                    case CONSUMERS -> 1_500;
+                    case SUBSCRIPTIONS -> 10_000;
+                    case PAYLOAD_BYTES -> 1L << 20;
+                    case IMPORTS, EXPORTS -> 20;
+                    case LEAF_NODES -> 4;
+                    case MAX_ACK_PENDING -> 20_000;
+                })));
 
         InitialPlan {
             Objects.requireNonNull(plan, "plan");
             limits = complete(limits);
+        }
+
+        private static Map<String, Long> withRates(RateLimits rates, Amounts amounts) {
+            Map<String, Long> limits = new TreeMap<>(amounts.toWire());
+            for (Rate rate : Rate.values()) {
+                limits.put(rate.code(), rate.of(rates));
+            }
+            return limits;
         }
 
         Entitlement of(String orgId) {
@@ -89,11 +98,26 @@ public record Entitlement(
             }
             known.put(limit.code(), value);
         }
+        RateLimits rates = rates(limits);
+        for (Rate rate : Rate.values()) {
+            if (rate.of(rates) != RateLimits.UNLIMITED) {
+                known.put(rate.code(), rate.of(rates));
+            }
+        }
         return known;
     }
 
+    static RateLimits rates(Map<String, Long> limits) {
+        return Rate.limits(rate -> Objects.requireNonNullElse(limits.get(rate.code()), RateLimits.UNLIMITED));
+    }
+
+    /** The rates of each account, overrides included. */
+    public RateLimits allowedRates() {
+        return rates(limits);
+    }
+
     boolean limitsNothing() {
-        return limits.values().stream().allMatch(limit -> limit == -1);
+        return Stream.of(Limit.values()).allMatch(limit -> limits.get(limit.code()) == -1);
     }
 
     /** Whether the pool bounds something that the broker counts more loosely unless the claims ask otherwise. */

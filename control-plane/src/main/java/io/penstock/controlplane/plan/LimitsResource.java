@@ -37,7 +37,11 @@ public class LimitsResource {
             Standing standing,
             List<Entitlement.ProjectRestriction> projectRestrictions,
             boolean enforcing,
-            List<Line> limits) {}
+            List<Line> limits,
+            List<PlanRateLimit> rateLimits) {}
+
+    /** The most that each account may do in a second on each node; -1 is unlimited. */
+    public record PlanRateLimit(String name, long allowed, long planAllowed, Instant overrideExpiresAt) {}
 
     /** One limit; -1 is unlimited. Of a ceiling, {@code used} is the largest value among the accounts. */
     public record Line(
@@ -87,7 +91,18 @@ public class LimitsResource {
                 entitlement.standing(),
                 projects,
                 accounts.enforcing(scope),
-                lines);
+                lines,
+                rates(entitlement));
+    }
+
+    private static List<PlanRateLimit> rates(Entitlement entitlement) {
+        return Arrays.stream(Rate.values())
+                .map(rate -> new PlanRateLimit(
+                        rate.code(),
+                        rate.of(entitlement.allowedRates()),
+                        rate.of(Entitlement.rates(entitlement.planLimits())),
+                        entitlement.overrideExpiresAt().get(rate.code())))
+                .toList();
     }
 
     private static List<LimitPart> parts(Limit limit, List<PooledAccounts.Entry> accounts) {

@@ -1,5 +1,6 @@
 package io.penstock.controlplane.plan;
 
+import io.penstock.claims.RateLimits;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import java.util.Arrays;
@@ -83,6 +84,31 @@ public final class Room {
                     " for each account, and this one would have " + limit.quantity(asked) + ". Ask for less, or "
                             + UPGRADE);
         });
+    }
+
+    /**
+     * Checks a change of an account's own rates. One that is unlimited follows the plan, and one that stays as it is or is lowered passes
+     * even where the plan has since become smaller.
+     */
+    public void requireRates(RateLimits before, RateLimits after) {
+        RateLimits plan = entitlement.allowedRates();
+        for (Rate rate : Rate.values()) {
+            long most = Amounts.fromWire(rate.of(plan));
+            long old = Amounts.fromWire(rate.of(before));
+            long asked = rate.of(after);
+            if (Amounts.fromWire(rate.of(after.min(plan))) > Math.min(old, most)) {
+                requireGrowthAllowed();
+            }
+            if (asked > most && (asked > old || old == Amounts.UNLIMITED)) {
+                throw exceeded(
+                        rate.code(),
+                        rate.describe(most) + " for each account on each node, and this one would have "
+                                + rate.describe(asked) + ". Ask for less, use -1 to follow the plan, or " + UPGRADE,
+                        most,
+                        old,
+                        asked);
+            }
+        }
     }
 
     /** Whether the pool has room for the account to go from one share to the other. */
@@ -171,12 +197,15 @@ public final class Room {
     }
 
     private ProblemException exceeded(Limit limit, long used, long requested, String rest) {
+        return exceeded(limit.code(), limit.describe(allowed.get(limit)) + rest, allowed.get(limit), used, requested);
+    }
+
+    private ProblemException exceeded(String limit, String text, long most, long used, long requested) {
         return ProblemException.of(
                         ErrorCode.PLAN_LIMIT_EXCEEDED,
-                        "The " + entitlement.plan().name() + " plan allows " + limit.describe(allowed.get(limit))
-                                + rest)
-                .param("limit", limit.code())
-                .param("allowed", Amounts.toWire(allowed.get(limit)))
+                        "The " + entitlement.plan().name() + " plan allows " + text)
+                .param("limit", limit)
+                .param("allowed", Amounts.toWire(most))
                 .param("used", Amounts.toWire(used))
                 .param("requested", Amounts.toWire(requested))
                 .param("plan", entitlement.plan().key());

@@ -167,6 +167,7 @@ public class Reconciler {
                 account.desiredGeneration,
                 account.name,
                 json.valueToTree(PlanClaims.limits(account, views.limits(account))),
+                account.effectiveRateLimits(),
                 permissions == null ? null : scopes.permissions(permissions),
                 sharing.exports(account.id),
                 sharing.imports(account.id),

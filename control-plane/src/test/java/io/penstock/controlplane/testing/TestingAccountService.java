@@ -38,6 +38,7 @@ public class TestingAccountService implements AccountService {
 
     private final Map<String, GroupSpec> groups = new ConcurrentHashMap<>();
     private final Set<String> issuances = ConcurrentHashMap.newKeySet();
+    private final Map<String, IssueCommand> issueCommands = new ConcurrentHashMap<>();
     private final Map<String, List<LedgerEntry>> ledger = new ConcurrentHashMap<>();
     private final Map<String, ConcurrentSkipListMap<String, Revocation>> revocations = new ConcurrentHashMap<>();
     private final List<String> revoked = new CopyOnWriteArrayList<>();
@@ -63,6 +64,10 @@ public class TestingAccountService implements AccountService {
     }
 
     /** What the account should be, as it was asked for last. */
+    public IssueCommand issueCommand(String issuanceId) {
+        return issueCommands.get(issuanceId);
+    }
+
     public AccountSpec account(String accountId) {
         return accounts.get(accountId);
     }
@@ -136,6 +141,7 @@ public class TestingAccountService implements AccountService {
         if (!issuances.add(command.issuanceId())) {
             throw ProblemException.of(ErrorCode.SECRET_ALREADY_DELIVERED, "delivered");
         }
+        issueCommands.put(command.issuanceId(), command);
         String key = command.publicKey() == null ? key("U", command.issuanceId()) : command.publicKey();
         Instant now = Instant.now();
         return new Issued(

@@ -101,10 +101,11 @@ public final class TestingPlans {
 
     private static ObjectNode free() {
         return parse("""
-                {"plan": {"key": "free", "version": 1, "name": "Free"},
+                {"plan": {"key": "free", "version": 2, "name": "Free"},
                  "limits": {"accounts": 3, "projects": 3, "members": 5, "connections": 150, "storage_bytes": 16106127360,
                    "memory_bytes": 402653184, "streams": 150, "consumers": 1500, "subscriptions": 10000, "payload_bytes": 1048576,
-                   "imports": 20, "exports": 20, "leaf_nodes": 4, "max_ack_pending": 20000}}""");
+                   "imports": 20, "exports": 20, "leaf_nodes": 4, "max_ack_pending": 20000,
+                   "messages_per_second": 50000, "bytes_per_second": 52428800, "api_calls_per_second": 1000, "connects_per_second": 200}}""");
     }
 
     private static ObjectNode parse(String text) {

@@ -41,7 +41,7 @@ final class ClaimsFactory {
                                 .map(m -> new WeightedMapping(m.subject(), m.weight(), orEmpty(m.cluster())))
                                 .toList()));
         return AccountClaims.builder(publicKey, spec.name())
-                .tags(spec.tags())
+                .tags(RateLimitsSpec.tags(spec.tags(), spec.rateLimits()))
                 .limits(limits(spec.limits()))
                 .exports(spec.exports().stream().map(ClaimsFactory::export).toList())
                 .imports(spec.imports().stream()

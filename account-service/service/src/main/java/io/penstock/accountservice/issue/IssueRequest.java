@@ -1,5 +1,6 @@
 package io.penstock.accountservice.issue;
 
+import io.penstock.accountservice.account.RateLimitsSpec;
 import java.util.List;
 
 /**
@@ -9,6 +10,7 @@ import java.util.List;
  * @param issuanceId chosen by the control plane; one token for each
  * @param name in the token, for `{{name()}}` in templates and in the nodes' events
  * @param publicKey the user's own public nkey, or null to have one made and its seed handed out once
+ * @param rateLimits the user's own rates, which hold beside the account's; null for none
  * @param ttlSeconds how long the token is valid
  * @param channel where it was asked for, such as `console` or `api`
  * @param issuedBy principal that asked
@@ -19,11 +21,16 @@ public record IssueRequest(
         String name,
         String publicKey,
         List<String> tags,
+        RateLimitsSpec rateLimits,
         Long ttlSeconds,
         String channel,
         String issuedBy) {
 
     public IssueRequest {
         tags = tags == null ? List.of() : tags;
+    }
+
+    List<String> signedTags() {
+        return RateLimitsSpec.tags(tags, rateLimits);
     }
 }

@@ -93,8 +93,8 @@ public class IssueService {
             // A node voids what was issued in the very second of a revocation: a token issued after one is later.
             long issuedAt = Math.max(now, revocations.lastRevokedSecond(accountId, userPublicKey) + 1);
             long expiresAt = issuedAt + request.ttlSeconds();
-            UserSigner.Signed result =
-                    signer.sign(account, group, userPublicKey, request.name(), request.tags(), issuedAt, expiresAt);
+            UserSigner.Signed result = signer.sign(
+                    account, group, userPublicKey, request.name(), request.signedTags(), issuedAt, expiresAt);
             record(
                     statement,
                     accountId,
@@ -153,7 +153,7 @@ public class IssueService {
         issuance.expiresAt = expiresAt;
         issuance.issuedBy = request.issuedBy();
         issuance.channel = request.channel();
-        issuance.tags = String.join(",", request.tags());
+        issuance.tags = String.join(",", request.signedTags());
         issuance.createdAt = clock.instant();
         issuances.persistAndFlush(issuance);
         audit.append(
