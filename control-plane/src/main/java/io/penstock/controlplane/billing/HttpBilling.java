@@ -14,6 +14,7 @@ import jakarta.ws.rs.client.Entity;
 import jakarta.ws.rs.client.Invocation;
 import jakarta.ws.rs.core.GenericType;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -85,8 +86,7 @@ public class HttpBilling implements Billing {
             Map<String, String> headers = new HashMap<>();
             answer.getStringHeaders()
                     .forEach((name, all) -> headers.put(name.toLowerCase(Locale.ROOT), all.getFirst()));
-            return new Answer(
-                    answer.getStatus(), headers, answer.hasEntity() ? answer.readEntity(byte[].class) : new byte[0]);
+            return new Answer(answer.getStatus(), headers, body(answer));
         } catch (IOException unreachable) {
             if (away.compareAndSet(false, true)) {
                 LOG.warnf("billing does not answer (%s): %s", call.why().requestId(), unreachable.getMessage());
@@ -108,6 +108,15 @@ public class HttpBilling implements Billing {
                         call.method(),
                         call.body() == null ? null : Entity.json(call.body()),
                         new GenericType<RestResponse<byte[]>>() {});
+    }
+
+    /** For an error status, the client leaves the body that it has received as a stream. */
+    private static byte[] body(RestResponse<?> answer) throws IOException {
+        return switch (answer.getEntity()) {
+            case null -> new byte[0];
+            case InputStream buffered -> buffered.readAllBytes();
+            case Object bytes -> (byte[]) bytes;
+        };
     }
 
     private static String target(Call call) {
