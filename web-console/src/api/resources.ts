@@ -1,5 +1,6 @@
 import { useQuery } from './use-query';
 import { api, body } from './client';
+import { filledPage } from './filled-page';
 import type { KvBucket } from './types';
 import { useLiveInterval } from './queries';
 
@@ -91,8 +92,8 @@ export function useKvBucket(account: string, bucket: string) {
 }
 
 export function useKvKeys(account: string, bucket: string, filter: string) {
-  return useList(['kv-keys', account, bucket, filter], async () =>
-    body(await api.GET('/v1/accounts/{account}/kv/{bucket}/entries', { params: { path: { account, bucket }, query: { ...ALL, ...(filter ? { filter } : {}) } } })),
+  return useList(['kv-keys', account, bucket, filter], () =>
+    filledPage(ALL['page[size]'], async (page) => body(await api.GET('/v1/accounts/{account}/kv/{bucket}/entries', { params: { path: { account, bucket }, query: { ...page, ...(filter ? { filter } : {}) } } }))),
   );
 }
 
@@ -124,7 +125,9 @@ export function useObjectBucket(account: string, bucket: string) {
 }
 
 export function useObjectItems(account: string, bucket: string) {
-  return useList(['object-items', account, bucket], async () => body(await api.GET('/v1/accounts/{account}/objects/{bucket}/items', { params: { path: { account, bucket }, query: ALL } })));
+  return useList(['object-items', account, bucket], () =>
+    filledPage(ALL['page[size]'], async (query) => body(await api.GET('/v1/accounts/{account}/objects/{bucket}/items', { params: { path: { account, bucket }, query } }))),
+  );
 }
 
 export function useCluster(account: string, enabled = true) {

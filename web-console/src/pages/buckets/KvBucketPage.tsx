@@ -120,7 +120,7 @@ export function KvBucketPage() {
                   <div className="table-foot">
                     <span>
                       {rows.length} {rows.length === 1 ? 'key' : 'keys'}
-                      {keys.data?.page.next ? '; the bucket has more than the 500 read: filter with * or >' : ''}
+                      {keys.data?.page.next ? '; the bucket has more than were read: filter with * or >' : ''}
                     </span>
                     <KeysHint copies="key" />
                   </div>

@@ -2,8 +2,11 @@ package io.penstock.controlplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.penstock.claims.JwtDecoder;
+import io.penstock.claims.RateLimits;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.RealBrokerProfile;
+import io.penstock.controlplane.testing.RealBrokerResource;
 import io.penstock.controlplane.testing.Tenant;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
@@ -48,6 +51,27 @@ class RealPoolTest extends PlanTest {
         succeeded(tenant.api().get(tenant.accountPath() + "/streams/S"));
         enforce(tenant, "active", "none", null);
         succeeded(enlarge(tenant));
+    }
+
+    @Test
+    void ratesAreSignedIntoTheAccountAndTheUser() throws Exception {
+        Tenant tenant = Tenant.signedUp(base, "real-rates");
+        succeeded(tenant.api().patch(tenant.accountPath(), Map.of("rate_limits", Map.of("messages", 400))));
+        allow(tenant, "connects_per_second", 30);
+        Answer issued = tenant.api()
+                .post(
+                        tenant.accountPath() + "/credentials",
+                        Map.of("name", "app", "rate_limits", Map.of("bytes", 4096)),
+                        "Idempotency-Key",
+                        "k");
+
+        assertThat(RateLimits.fromTags(JwtDecoder.decodeUser(issued.text("jwt")).tags()))
+                .isEqualTo(new RateLimits(-1, 4096, -1, -1));
+        await(() -> "synced".equals(tenant.api().get(tenant.accountPath()).text("sync.state")));
+        String stored = RealBrokerResource.accountJwt(
+                tenant.api().get(tenant.accountPath()).text("public_key"));
+        assertThat(RateLimits.fromTags(JwtDecoder.decodeAccount(stored).tags()))
+                .isEqualTo(new RateLimits(400, 50 * MIB, 1000, 30));
     }
 
     private void enforce(Tenant tenant, String state, String restriction, String reason) {

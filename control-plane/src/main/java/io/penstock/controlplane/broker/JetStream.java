@@ -27,9 +27,6 @@ public class JetStream {
     /** Pages of a list that are followed; with 256 streams a page more than any account may have. */
     private static final int MOST_PAGES = 4_000;
 
-    /** Subjects the broker tells at once. */
-    private static final int SUBJECTS_PAGE = 100_000;
-
     private static final int NO_MESSAGE = 10037;
 
     /** Times that an unanswered change is asked for; with 5 s each it ends before clients give up. */
@@ -191,27 +188,6 @@ public class JetStream {
 
     public JsonNode consumer(String accountId, String stream, String consumer) {
         return call(accountId, "CONSUMER.INFO." + stream + "." + consumer, null);
-    }
-
-    private Map<String, Long> subjects(String accountId, String stream, String filter, int offset) {
-        ObjectNode query =
-                json.createObjectNode().put("subjects_filter", filter).put("offset", offset);
-        JsonNode counts = stream(accountId, stream, query).path("state").path("subjects");
-        Map<String, Long> out = new java.util.TreeMap<>();
-        counts.properties()
-                .forEach(entry -> out.put(entry.getKey(), entry.getValue().asLong()));
-        return out;
-    }
-
-    /** Every matching subject and how many messages it has, in order. */
-    public Map<String, Long> subjects(String accountId, String stream, String filter) {
-        Map<String, Long> out = new java.util.TreeMap<>();
-        Map<String, Long> batch;
-        do {
-            batch = subjects(accountId, stream, filter, out.size());
-            out.putAll(batch);
-        } while (batch.size() >= SUBJECTS_PAGE);
-        return out;
     }
 
     /** A stored message, or empty when there is none. */

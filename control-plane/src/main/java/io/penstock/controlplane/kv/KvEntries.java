@@ -7,6 +7,7 @@ import io.penstock.controlplane.account.AccountAccess;
 import io.penstock.controlplane.account.AccountViews;
 import io.penstock.controlplane.audit.BrokerAudit;
 import io.penstock.controlplane.broker.JetStream;
+import io.penstock.controlplane.broker.StreamSubjects;
 import io.penstock.controlplane.broker.Views;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
@@ -19,11 +20,9 @@ import jakarta.inject.Inject;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -42,6 +41,9 @@ public class KvEntries {
 
     @Inject
     JetStream jetStream;
+
+    @Inject
+    StreamSubjects subjects;
 
     @Inject
     BrokerAudit audit;
@@ -201,23 +203,21 @@ public class KvEntries {
                 () -> jetStream.publish(account, subject(bucket, key), headers, new byte[0]));
     }
 
-    /** Keys that have a value, from `after` on, one more than `most` if there are more. */
-    List<KvResource.KvKey> keys(String account, String bucket, String filter, String after, int most) {
-        String prefix = "$KV." + bucket + ".";
-        List<KvResource.KvKey> out = new ArrayList<>();
-        for (Map.Entry<String, Long> subject : jetStream
-                .subjects(account, StreamKind.KV_BUCKET.stream(bucket), prefix + filter)
-                .entrySet()) {
-            String key = subject.getKey().substring(prefix.length());
-            boolean later = after == null || key.compareTo(after) > 0;
-            if (later && last(account, bucket, key).filter(one -> !one.marker()).isPresent()) {
-                out.add(new KvResource.KvKey(key, Long.toString(subject.getValue())));
-            }
-            if (out.size() > most) {
-                break;
-            }
-        }
-        return out;
+    /** A page of the keys that have a value. {@code after} and the page's {@code next} are keys, not subjects. */
+    StreamSubjects.Page<KvResource.KvKey> keys(String account, String bucket, String filter, String after, int size) {
+        String prefix = subject(bucket, "");
+        StreamSubjects.Page<KvResource.KvKey> page = subjects.list(
+                new StreamSubjects.Query(account, StreamKind.KV_BUCKET.stream(bucket), prefix + filter),
+                after == null ? null : prefix + after,
+                size,
+                subject -> {
+                    String key = subject.name().substring(prefix.length());
+                    return last(account, bucket, key)
+                            .filter(value -> !value.marker())
+                            .map(_ -> new KvResource.KvKey(key, Long.toString(subject.messages())));
+                });
+        boolean more = page.next() != null && page.next().startsWith(prefix);
+        return new StreamSubjects.Page<>(page.rows(), more ? page.next().substring(prefix.length()) : null);
     }
 
     private static Stored stored(JsonNode message) {

@@ -2,6 +2,7 @@ package io.penstock.controlplane.kv;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.broker.StreamSubjects;
 import io.penstock.controlplane.command.DryRuns;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
@@ -36,7 +37,6 @@ import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
-import java.util.List;
 import java.util.Map;
 
 /** Key-value buckets and their entries. */
@@ -162,8 +162,8 @@ public class KvResource {
             throw ProblemException.invalidQuery("filter", "keys with wildcards, such as orders.>");
         }
         buckets.find(account, bucket, KvForm.KV, Permission.KV_READ);
-        List<KvKey> rows = entries.keys(account, bucket, wanted, window.after(), window.size());
-        return paging.page(window, rows, KvKey::key, row -> row);
+        StreamSubjects.Page<KvKey> page = entries.keys(account, bucket, wanted, window.after(), window.size());
+        return paging.page(window, page.rows(), page.next());
     }
 
     @GET

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.audit.BrokerAudit;
 import io.penstock.controlplane.broker.JetStream;
+import io.penstock.controlplane.broker.StreamSubjects;
 import io.penstock.controlplane.broker.Views;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.stream.StreamKind;
@@ -15,10 +16,8 @@ import jakarta.inject.Inject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -28,6 +27,9 @@ import java.util.stream.Stream;
 public class ObjectItems {
     @Inject
     JetStream jetStream;
+
+    @Inject
+    StreamSubjects subjects;
 
     @Inject
     BrokerAudit audit;
@@ -41,20 +43,13 @@ public class ObjectItems {
     /** An object's metadata, with the subject and the time of the message that holds it. */
     record Stored(String subject, JsonNode time, ObjectNode meta) {}
 
-    /** Objects that are there, from the position `after` on, one more than `most` if there are more. */
-    List<Stored> list(String account, String bucket, String after, int most) {
-        List<Stored> out = new ArrayList<>();
-        for (String subject : jetStream
-                .subjects(account, StreamKind.OBJECT_BUCKET.stream(bucket), "$O." + bucket + ".M.>")
-                .keySet()) {
-            if (after == null || subject.compareTo(after) > 0) {
-                last(account, bucket, subject).ifPresent(out::add);
-            }
-            if (out.size() > most) {
-                break;
-            }
-        }
-        return out;
+    /** A page of the objects that are not deleted, behind the subject {@code after}. */
+    StreamSubjects.Page<ObjectResource.ObjectItem> list(String account, String bucket, String after, int size) {
+        return subjects.list(
+                new StreamSubjects.Query(account, StreamKind.OBJECT_BUCKET.stream(bucket), "$O." + bucket + ".M.>"),
+                after,
+                size,
+                subject -> last(account, bucket, subject.name()).map(ObjectItems::view));
     }
 
     /** Most clients write the name into the subject in URL-safe base64; the Java client uses the basic alphabet. */

@@ -2,6 +2,7 @@ package io.penstock.controlplane.object;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.broker.StreamSubjects;
 import io.penstock.controlplane.command.DryRuns;
 import io.penstock.controlplane.stream.Buckets;
 import io.penstock.controlplane.tenancy.Permission;
@@ -123,11 +124,8 @@ public class ObjectResource {
             @PathParam("account") String account, @PathParam("bucket") String bucket, @Context UriInfo uri) {
         Window window = paging.window(uri);
         buckets.find(account, bucket, ObjectForm.OBJECTS, Permission.OBJECTS_READ);
-        return paging.page(
-                window,
-                items.list(account, bucket, window.after(), window.size()),
-                ObjectItems.Stored::subject,
-                ObjectItems::view);
+        StreamSubjects.Page<ObjectItem> page = items.list(account, bucket, window.after(), window.size());
+        return paging.page(window, page.rows(), page.next());
     }
 
     @GET

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.audit.BrokerAudit;
 import io.penstock.controlplane.broker.JetStream;
+import io.penstock.controlplane.broker.StreamSubjects;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -13,6 +14,7 @@ import jakarta.validation.constraints.Pattern;
 import java.math.BigInteger;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.OptionalLong;
 
 /** Purges messages of a stream, and counts first what a purge would take. */
 @ApplicationScoped
@@ -21,6 +23,9 @@ public class Purges {
 
     @Inject
     JetStream jetStream;
+
+    @Inject
+    StreamSubjects subjects;
 
     @Inject
     BrokerAudit audit;
@@ -90,10 +95,9 @@ public class Purges {
             if (form.seq() != null) {
                 return new WouldPurge(null, null);
             }
-            long matching = jetStream.subjects(account, stream, form.subject()).values().stream()
-                    .mapToLong(Long::longValue)
-                    .sum();
-            return new WouldPurge(Long.toString(kept(matching, form)), null);
+            OptionalLong matching = subjects.sum(
+                    new StreamSubjects.Query(account, stream, form.subject()), StreamSubjects.Subject::messages);
+            return new WouldPurge(matching.isEmpty() ? null : Long.toString(kept(matching.getAsLong(), form)), null);
         }
         if (form.seq() != null) {
             return new WouldPurge(Long.toString(before(state, Long.parseUnsignedLong(form.seq()))), null);

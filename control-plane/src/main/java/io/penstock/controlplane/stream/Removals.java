@@ -4,13 +4,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.broker.JetStream;
+import io.penstock.controlplane.broker.StreamSubjects;
 import io.penstock.controlplane.stream.StreamAccess.Found;
 import io.penstock.controlplane.web.SubjectPatterns;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Clock;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
+import java.util.OptionalLong;
 
 /**
  * Counts the stored messages that a new configuration removes. It reads counters and a few messages of the broker, never the whole
@@ -24,9 +25,11 @@ public class Removals {
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
 
     private final JetStream jetStream;
+    private final StreamSubjects subjects;
     private final Clock clock;
 
-    Removals(JetStream jetStream, Clock clock) {
+    Removals(JetStream jetStream, StreamSubjects subjects, Clock clock) {
+        this.subjects = subjects;
         this.jetStream = jetStream;
         this.clock = clock;
     }
@@ -99,17 +102,19 @@ public class Removals {
             long most = Math.min(unneeded, others.isEmpty() ? messages : needed(consumer));
             return impact(state, new Count(most, others.size() <= 1 || most == 0));
         }
-        boolean countable = state.path("num_subjects").asLong() <= MOST_FETCHED;
-        long unmatched = countable ? unmatched(account, stream, filters) : messages;
-        long most = Math.min(unmatched, Math.min(unneeded, needed(consumer)));
-        return impact(state, new Count(most, (countable && others.isEmpty()) || most == 0));
+        OptionalLong unmatched = state.path("num_subjects").asLong() <= MOST_FETCHED
+                ? unmatched(account, stream, filters)
+                : OptionalLong.empty();
+        long most = Math.min(unmatched.orElse(messages), Math.min(unneeded, needed(consumer)));
+        return impact(state, new Count(most, (unmatched.isPresent() && others.isEmpty()) || most == 0));
     }
 
-    private long unmatched(String account, String stream, List<String> filters) {
-        return jetStream.subjects(account, stream, ">").entrySet().stream()
-                .filter(held -> filters.stream().noneMatch(filter -> SubjectPatterns.isWithin(held.getKey(), filter)))
-                .mapToLong(Map.Entry::getValue)
-                .sum();
+    private OptionalLong unmatched(String account, String stream, List<String> filters) {
+        return subjects.sum(
+                new StreamSubjects.Query(account, stream, ">"),
+                held -> filters.stream().anyMatch(filter -> SubjectPatterns.isWithin(held.name(), filter))
+                        ? 0
+                        : held.messages());
     }
 
     /** Messages that the consumer still has to get or acknowledge. */
@@ -165,16 +170,18 @@ public class Removals {
         if (!isLower(limit, stream.info().at("/config/max_msgs_per_subject").asLong())) {
             return Count.NONE;
         }
-        long subjects = stream.info().at("/state/num_subjects").asLong();
-        if (subjects > MOST_FETCHED) {
+        long count = stream.info().at("/state/num_subjects").asLong();
+        OptionalLong over = count > MOST_FETCHED
+                ? OptionalLong.empty()
+                : subjects.sum(
+                        new StreamSubjects.Query(stream.account(), stream.name(), ">"),
+                        held -> Math.max(0, held.messages() - limit));
+        if (over.isEmpty()) {
             // The most that can go: every subject has one message, and one subject has all the others.
-            long most = Math.max(0, messages - subjects - (limit - 1));
+            long most = Math.max(0, messages - count - (limit - 1));
             return new Count(most, limit == 1 || most == 0);
         }
-        long over = jetStream.subjects(stream.account(), stream.name(), ">").values().stream()
-                .mapToLong(held -> Math.max(0, held - limit))
-                .sum();
-        return new Count(over, true);
+        return new Count(over.getAsLong(), true);
     }
 
     private Count tooOld(Found stream, JsonNode next, long messages) {

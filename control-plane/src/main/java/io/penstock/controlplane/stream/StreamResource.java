@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.broker.Configs;
 import io.penstock.controlplane.broker.JetStream;
+import io.penstock.controlplane.broker.StreamSubjects;
 import io.penstock.controlplane.broker.Views;
 import io.penstock.controlplane.command.DryRuns;
 import io.penstock.controlplane.problem.ErrorCode;
@@ -35,8 +36,8 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** Streams, as the broker has them. */
 @Path("/v1/accounts/{account}/streams")
@@ -50,6 +51,9 @@ public class StreamResource {
 
     @Inject
     JetStream jetStream;
+
+    @Inject
+    StreamSubjects subjects;
 
     @Inject
     Streams streams;
@@ -241,10 +245,12 @@ public class StreamResource {
             @Context UriInfo uri) {
         Window window = paging.window(uri);
         access.require(account, stream, Permission.STREAMS_READ);
-        List<SubjectCount> all = jetStream.subjects(account, stream, filter == null ? ">" : filter).entrySet().stream()
-                .map(count -> new SubjectCount(count.getKey(), Long.toString(count.getValue())))
-                .toList();
-        return paging.slice(window, all, SubjectCount::subject);
+        StreamSubjects.Page<SubjectCount> page = subjects.list(
+                new StreamSubjects.Query(account, stream, filter == null ? ">" : filter),
+                window.after(),
+                window.size(),
+                subject -> Optional.of(new SubjectCount(subject.name(), Long.toString(subject.messages()))));
+        return paging.page(window, page.rows(), page.next());
     }
 
     private static ObjectNode dryRun(StreamAccess.Found after, JsonNode changes) {

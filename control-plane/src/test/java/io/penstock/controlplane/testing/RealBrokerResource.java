@@ -24,6 +24,7 @@ public final class RealBrokerResource implements QuarkusTestResourceLifecycleMan
 
     private static volatile int nodePort;
     private static volatile Path node;
+    private static volatile Path resolverFolder;
     private static volatile TestingNatsServer broker;
 
     private EmbeddedPostgres database;
@@ -31,6 +32,11 @@ public final class RealBrokerResource implements QuarkusTestResourceLifecycleMan
 
     public static String nodeUrl() {
         return "nats://127.0.0.1:" + nodePort;
+    }
+
+    /** The claims that the node has stored for an account. */
+    public static String accountJwt(String publicKey) throws IOException {
+        return Files.readString(resolverFolder.resolve(publicKey + ".jwt")).strip();
     }
 
     public static Path node() {
@@ -54,6 +60,7 @@ public final class RealBrokerResource implements QuarkusTestResourceLifecycleMan
             accountService = startAccountService(folder, servicePort);
             Await.until(PATIENCE, () -> Files.exists(folder.resolve("bootstrap/operator.conf")) ? folder : null);
             Await.until(PATIENCE, () -> listens(servicePort) ? folder : null);
+            resolverFolder = folder.resolve("jwt");
             broker = startNode(folder);
             return Map.of(
                     "penstock.account-service.url", "http://127.0.0.1:" + servicePort,

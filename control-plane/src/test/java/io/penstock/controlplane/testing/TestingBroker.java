@@ -169,17 +169,8 @@ public class TestingBroker implements Broker {
                 stream.config = body;
                 answer.setAll(info(stream));
             }
-            case "STREAM.INFO" -> {
-                ObjectNode info = info(stream(account, parts[2]));
-                if (body.hasNonNull("subjects_filter") && body.path("offset").asInt() == 0) {
-                    ObjectNode subjects = ((ObjectNode) info.path("state")).putObject("subjects");
-                    stream(account, parts[2]).messages.values().stream()
-                            .map(message -> message.path("subject").asText())
-                            .filter(one -> matches(body.path("subjects_filter").asText(), one))
-                            .forEach(one -> subjects.put(one, subjects.path(one).asLong() + 1));
-                }
-                answer.setAll(info);
-            }
+            case "STREAM.INFO" -> answer.setAll(info(stream(account, parts[2])));
+            case "STREAM.SUBJECTS" -> subjects(stream(account, parts[2]), body, answer);
             case "STREAM.DELETE" -> {
                 stream(account, parts[2]);
                 streams(account).remove(parts[2]);
@@ -212,6 +203,23 @@ public class TestingBroker implements Broker {
                 answer.put("success", true);
             }
             default -> throw new IllegalArgumentException(String.join(".", parts));
+        }
+    }
+
+    private void subjects(Stream stream, ObjectNode body, ObjectNode answer) {
+        NavigableMap<String, Long> counts = new TreeMap<>();
+        stream.messages.values().stream()
+                .map(message -> message.path("subject").asText())
+                .filter(subject -> matches(body.path("filter").asText(), subject))
+                .forEach(subject -> counts.merge(subject, 1L, Long::sum));
+        ArrayNode page = answer.putArray("subjects");
+        for (Map.Entry<String, Long> count :
+                counts.tailMap(body.path("after").asText(), false).entrySet()) {
+            page.addObject().put("subject", count.getKey()).put("messages", count.getValue());
+            if (page.size() == body.path("limit").asInt()) {
+                answer.put("next", count.getKey());
+                break;
+            }
         }
     }
 
@@ -403,7 +411,7 @@ public class TestingBroker implements Broker {
         return wanted.length == given.length;
     }
 
-    private ObjectNode parse(byte[] payload) {
+    protected ObjectNode parse(byte[] payload) {
         try {
             return payload.length == 0 ? json.createObjectNode() : (ObjectNode) json.readTree(payload);
         } catch (IOException malformed) {
