@@ -1,5 +1,6 @@
 import type { Account, ApiToken, Export, Import, Invitation, KvBucket, Member, ObjectBucket, ObjectItem, Operation, Revocation, RoleAssignment, ServiceAccount, Share } from '../src/api/types';
 import { IDS, iso, newId } from './ids';
+import { NO_RATES } from '../src/lib/rate-limits';
 
 export interface TestingKv {
   bucket: KvBucket;
@@ -22,7 +23,7 @@ export interface AccessState {
   objects: Map<string, { bucket: ObjectBucket; items: ObjectItem[] }>;
   operations: Operation[];
   /** What the settings change of the account. */
-  account: Pick<Account, 'state' | 'deletion_protection' | 'default_permissions' | 'mappings' | 'deleted_at' | 'purge_at'> & { limits: Partial<Account['limits']>; version: number };
+  account: Pick<Account, 'state' | 'deletion_protection' | 'default_permissions' | 'mappings' | 'deleted_at' | 'purge_at' | 'rate_limits'> & { limits: Partial<Account['limits']>; version: number };
   permissions: string[] | null;
 }
 
@@ -43,7 +44,7 @@ export function emptyAccess(now: number, person: { email: string; name: string }
     kv: new Map(),
     objects: new Map(),
     operations: [],
-    account: { state: 'active', deletion_protection: false, default_permissions: null, mappings: [], deleted_at: null, purge_at: null, limits: {}, version: 1 },
+    account: { state: 'active', deletion_protection: false, default_permissions: null, mappings: [], deleted_at: null, purge_at: null, limits: {}, rate_limits: NO_RATES, version: 1 },
     permissions: null,
   };
 }

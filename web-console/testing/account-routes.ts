@@ -2,6 +2,8 @@ import { type Answer, type Call, Refusal } from './call';
 import { IDS, iso, newId } from './ids';
 import type { TestingState } from './seed';
 import { readStream } from './stream-routes';
+import type { RateLimits } from '../src/api/types';
+import { PLAN_RATES } from './billing-state';
 
 /** The account itself: its limits and settings, deleting and restoring it. */
 export class AccountRoutes {
@@ -48,6 +50,8 @@ export class AccountRoutes {
         },
         ...settings.limits,
       },
+      rate_limits: settings.rate_limits,
+      effective_rate_limits: Object.fromEntries(Object.entries(PLAN_RATES).map(([rate, plan]) => [rate, Math.max(0, settings.rate_limits[rate as keyof RateLimits]) || plan])),
       usage: {
         streams: streams.length,
         kv_buckets: streams.filter(({ stream }) => stream.subjects[0]?.startsWith('$KV.')).length,
@@ -77,13 +81,14 @@ export class AccountRoutes {
       Object.assign(settings, { state: 'deleted', deleted_at: iso(this.state.now()), purge_at: until });
       return [202, this.operation('account.delete')];
     }
-    const { limits, name, ...rest } = call.body as { limits?: Record<string, unknown>; name?: string };
+    const { limits, name, rate_limits: rates, ...rest } = call.body as { limits?: Record<string, unknown>; name?: string; rate_limits?: Partial<RateLimits> };
+    if ((rates?.messages ?? 0) > PLAN_RATES.messages) throw new Refusal(409, 'plan_limit_exceeded', 'The plan allows 50,000 messages a second for each account on each node.');
     const js = limits?.jetstream as { streams?: number } | undefined;
     if (js?.streams !== undefined && js.streams >= 0 && js.streams < this.state.streams.size) throw new Refusal(409, 'limit_below_usage', `${this.state.streams.size} streams are in use; the limit cannot be ${js.streams}.`);
     if (dry) return [200, { valid: true, changes: [], affected: {}, warnings: [], restorable_until: null }];
     const before = (this.body(IDS.account, this.state.accountName) as { limits: { jetstream: object } }).limits.jetstream;
     if (limits) settings.limits = { ...settings.limits, ...limits, ...(js ? { jetstream: { ...before, ...js } } : {}) } as typeof settings.limits;
-    Object.assign(settings, rest);
+    Object.assign(settings, rest, { rate_limits: { ...settings.rate_limits, ...rates } });
     if (name) this.state.accountName = name;
     settings.version += 1;
     this.log('account.updated', '');

@@ -9,6 +9,7 @@ import { SharingRoutes } from './sharing-routes';
 import { StaffRoutes } from './staff-routes';
 import { StreamRoutes } from './stream-routes';
 import type { Account } from '../src/api/types';
+import { NO_RATES } from '../src/lib/rate-limits';
 
 /** Makes the answer of a matching call a failure: "GET /v1/accounts/…/streams" → 504. */
 export interface Fault {
@@ -370,6 +371,7 @@ export class TestingApi {
       disabled: false,
       jwt_ttl: null,
       tags: [],
+      rate_limits: { ...NO_RATES, ...(call.body.rate_limits as object | undefined) },
       state: 'active' as const,
       issuance_count: 0,
       last_issued_at: null as string | null,
@@ -392,6 +394,7 @@ export class TestingApi {
     if (!user) throw new Refusal(404, 'not_found', 'No such user.');
     if (part === 'issuances') return page(this.state.issuances.filter((entry) => entry.user_id === id));
     if (act === 'issue') return [201, { ...this.issue(user, call), code: null }];
+    if (call.method === 'PATCH') user.rate_limits = { ...user.rate_limits, ...(call.body.rate_limits as object | undefined) };
     if (act === 'revoke') {
       user.state = 'revoked';
       for (const issuance of this.state.issuances) if (issuance.user_id === id) issuance.state = 'revoked';

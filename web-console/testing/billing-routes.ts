@@ -102,7 +102,8 @@ export class BillingRoutes {
       standing,
       project_restrictions: projectRestrictions,
       enforcing: false,
-      limits: rows,
+      limits: rows.filter(({ name }) => !name.endsWith('_per_second')),
+      rate_limits: rows.filter(({ name }) => name.endsWith('_per_second')),
     };
   }
 

@@ -16,6 +16,8 @@ import type {
 } from '../src/api/billing-types';
 import { IDS } from './ids';
 
+export const PLAN_RATES = { messages: 50_000, bytes: 50 * 1024 ** 2, api_calls: 1000, connects: 200 };
+
 /** Billing has a clock of its own, and this one stands still. */
 export const BILLING_NOW = '2026-12-18T09:30:00Z';
 
@@ -85,6 +87,10 @@ function plan(key: string, price: number, scale: number, description: string): P
     exports: -1,
     leaf_nodes: 0,
     max_ack_pending: -1,
+    messages_per_second: PLAN_RATES.messages,
+    bytes_per_second: PLAN_RATES.bytes,
+    api_calls_per_second: PLAN_RATES.api_calls,
+    connects_per_second: PLAN_RATES.connects,
   };
   for (const name of Object.keys(pooled) as LimitName[]) limits[name] *= scale;
   const egress = meter('egress_bytes', 'GB', 50, ['0.09', '0.065']);

@@ -2,6 +2,7 @@ import { freightBilling } from './billing-state';
 import { emptyState, IDS, iso, makeConsumer, makeStream, newId, put, type TestingState, type TestingStream } from './seed';
 import { freightAccess } from './access-state';
 import type { Consumer, Stream } from '../src/api/types';
+import { NO_RATES } from '../src/lib/rate-limits';
 
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;
@@ -185,6 +186,7 @@ export function freightState(now: () => number = () => Date.now()): TestingState
       name,
       disabled: false,
       jwt_ttl: null,
+      rate_limits: NO_RATES,
       tags: [],
       state: 'active',
       issuance_count: 1,

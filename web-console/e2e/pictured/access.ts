@@ -71,6 +71,15 @@ export const ACCESS: readonly Shot[] = [
   } },
   { name: 'settings-replicas', path: `${A}/settings`, act: opens('Change minimum') },
   { name: 'settings', path: `${A}/settings` },
+  { name: 'settings-rates', path: `${A}/settings`, act: async (page) => {
+    await page.getByRole('button', { name: 'Change rate limits' }).click();
+    await page.getByLabel('Messages published a second').fill('10k/s');
+    await page.getByLabel('Bytes published a second').fill('10 Mb/s');
+  } },
+  { name: 'credential-rates', path: `${A}/credentials?create=true`, act: async (page) => {
+    await page.getByLabel(/Limit its rates/).check();
+    await page.getByLabel('Bytes published a second').fill('1,5 MiB/s');
+  } },
   { name: 'settings-limits', path: `${A}/settings`, act: async (page) => {
     await page.getByRole('button', { name: 'Change limits' }).click();
     await page.getByLabel('Streams', { exact: true }).fill('3');

@@ -6,6 +6,8 @@ export type Plan = S['Plan'];
 export type PlanMeter = S['PlanMeter'];
 export type Standing = S['Standing'];
 export type Limits = S['Limits'];
+/** What pooled limits, ceilings and rates have in common. */
+export type Ceiling = S['PlanRateLimit'];
 export type LimitName = S['LimitName'];
 export type Excess = S['Excess'];
 export type Subscription = S['Subscription'];

@@ -13,6 +13,7 @@ export type ConnectInfo = S['ConnectInfo'];
 export type Onboarding = S['Onboarding'];
 export type SigningKeyGroup = S['SigningKeyGroup'];
 export type User = S['User'];
+export type RateLimits = S['RateLimits'];
 export type Issuance = S['Issuance'];
 export type CredentialCreate = S['CredentialCreate'];
 export type CredentialResult = S['CredentialResult'];

@@ -6,6 +6,8 @@ const responses = object('responses', [
   { name: 'ttl', type: 'duration', required: true },
 ]);
 
+const rateLimits = object('rate_limits', [number('messages', -1), size('bytes', 'bytes', -1), number('api_calls', -1), number('connects', -1)]);
+
 const jetStream: readonly Attribute[] = [
   size('memory', 'memory_bytes'),
   size('storage', 'storage_bytes'),
@@ -34,6 +36,7 @@ export const ACCOUNT: readonly Attribute[] = [
     object('jetstream', jetStream),
     object('tiers', [object('r1', jetStream, { field: 'R1' }), object('r3', jetStream, { field: 'R3' }), object('r5', jetStream, { field: 'R5' })]),
   ]),
+  rateLimits,
   object('default_permissions', [permission('publish'), permission('subscribe'), responses]),
   objects('mappings', [needed('subject'), objects('destinations', [needed('subject'), number('weight', 100), text('cluster')], { required: true })]),
   flag('deletion_protection', null),
@@ -60,7 +63,7 @@ export const SIGNING_KEY_GROUP: readonly Attribute[] = [
   ),
 ];
 
-export const USER: readonly Attribute[] = [needed('name'), reference('signing_key_group', 'signing_key_group_id'), flag('disabled'), duration('jwt_ttl'), list('tags')];
+export const USER: readonly Attribute[] = [needed('name'), reference('signing_key_group', 'signing_key_group_id'), flag('disabled'), duration('jwt_ttl'), list('tags'), rateLimits];
 
 // A lifetime is no part of these: the provider takes one that is said later as a wish to rotate.
 export const CREDENTIAL: readonly Attribute[] = [reference('user', 'user_id'), needed('public_key', { field: 'user_public_key' })];

@@ -6,6 +6,7 @@ import { usePrefs } from '../lib/prefs';
 import { readCount, readPercent, readSequence } from '../lib/typed/count';
 import { durationsWords, readDuration, readDurations } from '../lib/typed/duration';
 import { readMoney } from '../lib/typed/money';
+import { readRate } from '../lib/typed/rate';
 import type { Reading } from '../lib/typed/reading';
 import { readSize, SIZE_UNITS, type SizeUnit, sizeWords } from '../lib/typed/size';
 import { readTime, timeWords } from '../lib/typed/time';
@@ -121,6 +122,11 @@ export function DurationsField(props: Props) {
 
 export function CountField(props: Props) {
   return <TypedField {...props} reading={readCount(props.value)} words={count} />;
+}
+
+export function RateField({ size, ...props }: Props & { size: boolean }) {
+  const words = (rate: number) => `${size ? sizeWords(rate) : count(rate)} a second`;
+  return <TypedField {...props} reading={readRate(props.value, size)} words={words} worded />;
 }
 
 export function SequenceField(props: Props) {

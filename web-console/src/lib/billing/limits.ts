@@ -1,4 +1,4 @@
-import type { Excess, LimitName, OrgLimit } from '../../api/billing-types';
+import type { Ceiling, Excess, LimitName, OrgLimit } from '../../api/billing-types';
 import { bytes, count, exactBytes } from '../format';
 import type { LimitField } from '../limits-model';
 
@@ -18,6 +18,10 @@ export const PLAN_LIMITS: readonly { name: LimitName; label: string; field?: Lim
   { name: 'exports', label: 'Exports', field: 'exports' },
   { name: 'imports', label: 'Imports', field: 'imports' },
   { name: 'leaf_nodes', label: 'Leaf nodes' },
+  { name: 'messages_per_second', label: 'Messages a second' },
+  { name: 'bytes_per_second', label: 'Bytes a second' },
+  { name: 'api_calls_per_second', label: 'API calls a second' },
+  { name: 'connects_per_second', label: 'Connects a second' },
 ];
 
 export function limitLabel(name: string): string {
@@ -25,7 +29,7 @@ export function limitLabel(name: string): string {
 }
 
 export function isSize(name: string): boolean {
-  return name.endsWith('_bytes');
+  return name.includes('bytes');
 }
 
 const BINARY = ['TiB', 'GiB', 'MiB', 'KiB'].map((unit, i) => [unit, 1024 ** (4 - i)] as const);
@@ -49,7 +53,7 @@ export function exactLimitText(name: string, amount: number): string {
 }
 
 /** What an override adds to the plan's value, with its sign; null without one. */
-export function overrideText({ name, allowed, plan_allowed: plan }: OrgLimit): string | null {
+export function overrideText({ name, allowed, plan_allowed: plan }: Ceiling): string | null {
   if (allowed === plan) return null;
   if (allowed < 0) return 'no limit';
   if (plan < 0) return `set to ${limitText(name, allowed)}`;

@@ -1,7 +1,7 @@
 import { Link } from '@tanstack/react-router';
 import { useState } from 'react';
 import { useLimits } from '../../api/billing';
-import type { Limits, OrgLimit } from '../../api/billing-types';
+import type { Ceiling, Limits, OrgLimit } from '../../api/billing-types';
 import { useTree } from '../../api/queries';
 import { usePrincipal } from '../../api/resources';
 import { denied, useAllowedIn } from '../../frame/permissions';
@@ -31,12 +31,12 @@ const COUNTED: Record<string, string> = {
   members: 'Members and open invitations count as one each.',
 };
 
-function Amount({ limit, amount }: { limit: OrgLimit; amount: number }) {
+function Amount({ limit, amount }: { limit: Ceiling; amount: number }) {
   const text = limitText(limit.name, amount, limit.plan_allowed);
   return <Exact value={text} exact={exactLimitText(limit.name, amount)} />;
 }
 
-function Override({ limit }: { limit: OrgLimit }) {
+function Override({ limit }: { limit: Ceiling }) {
   const text = overrideText(limit);
   if (!text) return <span className="ink3">none</span>;
   return (
@@ -167,7 +167,7 @@ function Tables({ org, data }: { org: string; data: Limits }) {
           </tbody>
         </table>
       </Section>
-      <Section title="The most for each account">
+      <Section title="The most for each account" aside="rates hold on each node">
         <table>
           <caption className="vh">Ceilings of each account</caption>
           <thead>
@@ -179,20 +179,18 @@ function Tables({ org, data }: { org: string; data: Limits }) {
             </tr>
           </thead>
           <tbody>
-            {limits
-              .filter((limit) => limit.scope === 'account')
-              .map((limit) => (
-                <tr key={limit.name}>
-                  <td>{limitLabel(limit.name)}</td>
-                  <td className="num">{limitText(limit.name, limit.plan_allowed)}</td>
-                  <td className="num">
-                    <Override limit={limit} />
-                  </td>
-                  <td className="num bold">
-                    <Amount limit={limit} amount={limit.allowed} />
-                  </td>
-                </tr>
-              ))}
+            {[...limits.filter((limit) => limit.scope === 'account'), ...data.rate_limits].map((limit) => (
+              <tr key={limit.name}>
+                <td>{limitLabel(limit.name)}</td>
+                <td className="num">{limitText(limit.name, limit.plan_allowed)}</td>
+                <td className="num">
+                  <Override limit={limit} />
+                </td>
+                <td className="num bold">
+                  <Amount limit={limit} amount={limit.allowed} />
+                </td>
+              </tr>
+            ))}
           </tbody>
         </table>
       </Section>

@@ -12,6 +12,9 @@ import { ErrorLine } from '../../ui/ErrorPanel';
 import { Choice, Field } from '../../ui/Field';
 import { lifeDuration, lifeProblem } from '../../lib/scopes';
 import { DurationField } from '../../ui/TypedFields';
+import { NO_RATES, type RateForm, rateProblem, ratesPatch, toRateForm } from '../../lib/rate-limits';
+import { CheckField } from '../../ui/FormFields';
+import { RateFields } from '../../ui/RateLimitsDialog';
 
 /** What the caller gets once, and keeps in memory only while its dialog is open. */
 export interface Issued {
@@ -49,6 +52,7 @@ export function CreateDialog({ opened, onClose, account, groups, forUser, takenN
   const [publicKey, setPublicKey] = useState('');
   const [ttl, setTtl] = useState(DAYS);
   const [unit, setUnit] = useState<FormUnit>('days');
+  const [rates, setRates] = useState<RateForm | null>(null);
   const [touched, setTouched] = useState({ name: false, key: false });
   const [seedRefused, setSeedRefused] = useState(false);
   const [busy, setBusy] = useState(false);
@@ -59,7 +63,7 @@ export function CreateDialog({ opened, onClose, account, groups, forUser, takenN
   const wrongName = forUser ? null : nameProblem(name, takenNames);
   const wrongKey = kind === 'own' ? userKeyProblem(publicKey) : null;
   const wrongTtl = lifeProblem(ttl, unit, 365);
-  const wrong = wrongName ?? wrongKey ?? wrongTtl;
+  const wrong = wrongName ?? wrongKey ?? wrongTtl ?? (rates && rateProblem(rates));
 
   const close = () => {
     setName('');
@@ -68,6 +72,7 @@ export function CreateDialog({ opened, onClose, account, groups, forUser, takenN
     setSeedRefused(false);
     setFailure(null);
     setKind('generated');
+    setRates(null);
     onClose();
   };
 
@@ -80,7 +85,8 @@ export function CreateDialog({ opened, onClose, account, groups, forUser, takenN
       ttl: lifeDuration(ttl, unit),
       ...(kind === 'own' ? { public_key: publicKey.trim() } : {}),
     };
-    const content = JSON.stringify([forUser?.id ?? name, group, request]);
+    const limits = rates ? { rate_limits: ratesPatch(NO_RATES, rates) } : {};
+    const content = JSON.stringify([forUser?.id ?? name, group, request, limits]);
     const key = unanswered?.content === content ? unanswered.key : newIdempotencyKey();
     const header = { 'Idempotency-Key': key };
     try {
@@ -91,7 +97,7 @@ export function CreateDialog({ opened, onClose, account, groups, forUser, takenN
         const result = body(
           await api.POST('/v1/accounts/{account}/credentials', {
             params: { path: { account }, header },
-            body: { name: name.trim(), ...(group ? { signing_key_group_id: group } : {}), ...request },
+            body: { name: name.trim(), ...(group ? { signing_key_group_id: group } : {}), ...limits, ...request },
           }),
         );
         onIssued({ user: result.user, issuance: result.issuance, jwt: result.jwt, creds: result.creds });
@@ -225,6 +231,10 @@ export function CreateDialog({ opened, onClose, account, groups, forUser, takenN
           </>
         ) : null}
         <DurationField label="Ends after" placeholder="" value={ttl} onChange={setTtl} unit={unit} onUnit={setUnit} error={wrongTtl} help="Default 90 days, a year at most. A client with an ended credential is disconnected." />
+        {forUser ? null : (
+          <CheckField checked={rates !== null} onChange={(on) => setRates(on ? toRateForm(NO_RATES) : null)} text="Limit its rates" help="They hold on each node, beside the account's." />
+        )}
+        {rates ? <RateFields form={rates} onChange={setRates} placeholder={() => "the account's"} /> : null}
         <button type="submit" hidden aria-hidden="true" tabIndex={-1} />
       </form>
       {failure ? <ErrorLine error={failure} /> : null}

@@ -14,6 +14,7 @@ import { StateMark, type State } from '../../ui/StateMark';
 import { Exact } from '../../ui/Tip';
 import { Loading } from '../../ui/states';
 import { useTableKeys } from '../../ui/use-table-keys';
+import { UserRateLimits } from './UserRateLimits';
 
 const DAY = 86_400_000;
 
@@ -89,6 +90,7 @@ function UserDetail({ user, onIssue, onRevoke }: { user: User; onIssue: () => vo
       {query.isPending ? <Loading what={`what was issued to ${user.name}`} columns={['Public key', 'State', 'Ends']} rows={1} /> : null}
       {query.error && !query.data ? <ErrorPanel what="Issued credentials could not be read" error={asApiError(query.error)} onRetry={() => void query.refetch()} /> : null}
       {query.data ? <IssuanceTable rows={query.data} /> : null}
+      <UserRateLimits user={user} />
       <div className="line wrap">
         <Button size="compact" onClick={onIssue} blocked={user.state === 'revoked' ? 'A revoked user gets no new credential. Create another user.' : null}>
           Issue another credential

@@ -22,6 +22,7 @@ import { DefaultPermissions } from './DefaultPermissions';
 import { DeletedSection, OperationsSection } from './DeletedSection';
 import { LimitsSection } from './LimitsSection';
 import { MappingsSection } from './MappingsSection';
+import { RateLimitsSection } from './RateLimitsSection';
 import { ReplicasSection } from './ReplicasSection';
 import { WholeAccount } from './WholeAccount';
 
@@ -53,6 +54,7 @@ export function SettingsPage() {
           <General account={account} blocked={no} />
           <ReplicasSection project={project} />
           <LimitsSection account={account} blocked={no} />
+          <RateLimitsSection account={account} blocked={no} />
           <DefaultPermissions account={account} blocked={no} />
           <MappingsSection account={account} blocked={no} />
           <DeletedSection account={account} />
