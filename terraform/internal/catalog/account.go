@@ -29,6 +29,7 @@ var Account = &engine.Kind{
 		{Name: "project", Field: "project_id", Type: kind.String, Mode: kind.Follow, Unset: kind.Kept, Change: kind.Refused, Doc: "Id of the project; default: the provider's",
 			Remedy: "Add another account in the other project and move clients and data to it."},
 		limits(),
+		rateLimits("Rates below the plan's; -1 follows the plan"),
 		permissions("default_permissions", "What users may do whose group says nothing"),
 		mappings(),
 		protection("the account"),
@@ -55,6 +56,17 @@ func limits() kind.Attr {
 			{Name: "r5", Field: "R5", Type: kind.Object, Mode: kind.Follow, Doc: "Streams with five replicas", Attrs: jetStreamLimits()},
 		}},
 	)}
+}
+
+func rateLimits(doc string) kind.Attr {
+	rates := []kind.Attr{
+		number("messages", "Messages published a second"),
+		size("bytes", "Bytes of headers and payloads published a second"),
+		number("api_calls", "JetStream API requests a second, without pulls and direct gets"),
+		number("connects", "New connections a second"),
+	}
+	return kind.Attr{Name: "rate_limits", Type: kind.Object, Mode: kind.Follow, Unset: kind.ByMember, Attrs: serverDefaults(rates...),
+		Doc: doc + ". Each holds on each node; faster clients are slowed down"}
 }
 
 func jetStreamLimits() []kind.Attr {

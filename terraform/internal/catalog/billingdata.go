@@ -27,7 +27,7 @@ func plans() *engine.Data {
 			computed("default", kind.Bool, "Whether new organisations start on it"),
 			computed("price", kind.Money, "For a month, before tax"),
 			computed("trial_days", kind.Int, "Length of the trial"),
-			computed("limits", kind.Map, "By name; -1 is unlimited"),
+			computed("limits", kind.Map, "By name; -1 is unlimited, and so is a rate that is left out"),
 		}},
 	})
 	data.Shape = func(list api.Object) api.Object {
@@ -55,6 +55,10 @@ func planLimits() *engine.Data {
 			computed("allowed", kind.Int, "What the plan or an override allows"),
 			computed("used", kind.Int, "What is handed out"),
 			computed("remaining", kind.Int, "What is left"),
+		}},
+		{Name: "rate_limits", Type: kind.Objects, Mode: kind.Computed, Doc: "The most that each account may do in a second on each node", Attrs: []kind.Attr{
+			computed("name", kind.String, "Such as `messages_per_second`"),
+			computed("allowed", kind.Int, "What the plan or an override allows; -1 is unlimited"),
 		}},
 	})
 	data.Shape = func(object api.Object) api.Object { return with(object, "plan", at(object, "plan", "key")) }

@@ -32,6 +32,7 @@ var User = &engine.Kind{
 		boolean("disabled", "While true no JWT of the user is good and none is issued"),
 		duration("jwt_ttl", "Life of a JWT when an issue does not say; 2160h where nothing is set"),
 		{Name: "tags", Type: kind.Set, Mode: kind.Follow, Check: check.Tag, Doc: "Such as `team:red`, for `{{tag(team)}}` in the group's scope; they go into the next JWT"},
+		rateLimits("Rates of the user, beside the account's; -1 is unlimited. They go into the next JWT"),
 		destructive("user"),
 		{Name: "state", Type: kind.String, Mode: kind.Computed, Volatile: true, Doc: "`active`, `disabled` or `revoked`"},
 		timeouts(),

@@ -18,7 +18,9 @@ func (s *Server) defaults(schema string, x *exchange) map[string]any {
 	case "Account":
 		limits := s.doc.SynthObject(s.doc.Schema("AccountLimits"))
 		limits["jetstream"] = s.unlimited()
-		return map[string]any{"limits": limits, "public_key": "AAHZZFBCKGVVZX2Q5AV4QCH7TIFJ24OKOTU4DPRBTG5Y4RM5WXJCYCVF"}
+		return map[string]any{"limits": limits, "rate_limits": noRates(), "public_key": "AAHZZFBCKGVVZX2Q5AV4QCH7TIFJ24OKOTU4DPRBTG5Y4RM5WXJCYCVF"}
+	case "User":
+		return map[string]any{"rate_limits": noRates()}
 	case "Budget":
 		return map[string]any{"id": fmt.Sprintf("bud_%032x", len(s.calls)), "currency": "USD", "thresholds": []any{float64(50), float64(80), float64(100)}}
 	case "Export":
@@ -62,6 +64,11 @@ func (s *Server) complete(schema string, body map[string]any) {
 		body["activation"] = "share"
 		delete(body, "activation_token")
 	}
+}
+
+// noRates are the rate limits of an account or a user that sets none.
+func noRates() map[string]any {
+	return map[string]any{"messages": float64(-1), "bytes": float64(-1), "api_calls": float64(-1), "connects": float64(-1)}
 }
 
 func text(value any) string {

@@ -221,6 +221,9 @@ func (s *Server) patch(x *exchange) (int, map[string]any) {
 
 // fill gives back what a patch took away and an answer has to have.
 func (s *Server) fill(found *record) {
+	if rates, ok := found.body["rate_limits"].(map[string]any); ok {
+		found.body["rate_limits"] = merge(noRates(), rates)
+	}
 	for name, value := range s.doc.SynthObject(s.doc.Schema(found.schema)) {
 		if _, ok := found.body[name]; !ok {
 			found.body[name] = value

@@ -106,6 +106,31 @@ func TestDeletedPermissionIsRevoked(t *testing.T) {
 	}})
 }
 
+func TestRateLimitsAreSetAndTakenBack(t *testing.T) {
+	f := serve(t)
+	const limited = base + `
+resource "penstock_account" "x" {
+  project = penstock_project.p.id
+  name    = "limited"
+  %[1]s
+}
+resource "penstock_user" "x" {
+  signing_key_group = penstock_signing_key_group.g.id
+  name              = "limited"
+  %[1]s
+}
+`
+	has := func(messages, bytes int) resource.TestCheckFunc {
+		want := fmt.Sprintf(`{"api_calls":-1,"bytes":%d,"connects":-1,"messages":%d}`, bytes, messages)
+		return resource.ComposeTestCheckFunc(f.onServer("/accounts", "limited", want, "rate_limits"), f.onServer("/users", "limited", want, "rate_limits"))
+	}
+	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{
+		{Config: f.with(limited, `rate_limits = { messages = 100, bytes = "1KiB" }`), Check: has(100, 1024)},
+		{Config: f.with(limited, `rate_limits = { messages = 100 }`), Check: has(100, -1)},
+		{Config: f.with(limited, ""), Check: has(-1, -1)},
+	}})
+}
+
 func TestSettingFollowsTheServerAgainOnceTakenBack(t *testing.T) {
 	f := serve(t)
 	resource.UnitTest(t, resource.TestCase{ProtoV6ProviderFactories: factories, Steps: []resource.TestStep{

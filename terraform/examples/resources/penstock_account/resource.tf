@@ -5,6 +5,7 @@ resource "penstock_account" "orders" {
     connections = 500
     jetstream   = { streams = 20, consumers = 200 }
   }
+  rate_limits = { messages = 10000, bytes = "10MiB" }
 }
 
 resource "penstock_account" "billing" {
