@@ -14,7 +14,7 @@ run_bench() {
   if [ $# -eq 0 ] || [ "$1" = -h ] || [ "$1" = --help ]; then
     exec "$JAVA_HOME/bin/java" -jar "$jar" --help
   fi
-  exec "$JAVA_HOME/bin/java" -XX:+UseSerialGC -Xmx128m -jar "$jar" "$@" \
+  exec "$JAVA_HOME/bin/java" -XX:+UseSerialGC -Xmx512m -jar "$jar" "$@" \
     --ours "$SERVER_DIST/nats-server" --reference "$TOOL_BIN/nats-server" --nats "$TOOL_BIN/nats"
 }
 

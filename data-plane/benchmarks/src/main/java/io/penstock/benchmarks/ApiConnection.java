@@ -10,7 +10,10 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -22,12 +25,13 @@ final class ApiConnection implements AutoCloseable {
     interface Answer {
         /**
          * @param status of the headers, 503 when nobody took the request, 0 when there is none
-         * @param body what was answered; null when the connection is lost
+         * @param body what was answered, or the status line if there is a status; null when the connection is lost
          */
         void answered(int status, byte[] body);
     }
 
     private static final byte[] LINE = {'\r', '\n'};
+    private static final long PONG_SECONDS = 60;
     private static final int BUFFER = 256 << 10;
 
     private final Socket socket;
@@ -36,6 +40,14 @@ final class ApiConnection implements AutoCloseable {
     private final String inbox;
     private final AtomicLong next = new AtomicLong();
     private final Map<Long, Answer> waiting = new ConcurrentHashMap<>();
+
+    private final AtomicLong deliveries = new AtomicLong();
+
+    /** True for each PONG, false once the connection is lost. */
+    private final BlockingQueue<Boolean> pongs = new LinkedBlockingQueue<>();
+
+    private volatile boolean lost;
+    private volatile String error = "";
 
     /** What was read is {@code input} up to {@code filled}, and used up to {@code at}; the connection's thread. */
     private byte[] input = new byte[BUFFER];
@@ -56,11 +68,17 @@ final class ApiConnection implements AutoCloseable {
     }
 
     static ApiConnection open(int port) throws IOException {
+        return open(port, "");
+    }
+
+    /** @param user also the password; empty for none */
+    static ApiConnection open(int port, String user) throws IOException {
+        String credentials = user.isEmpty() ? "" : "\"user\":\"" + user + "\",\"pass\":\"" + user + "\",";
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setTcpNoDelay(true);
         ApiConnection connection = new ApiConnection(socket, "_INBOX.b" + Long.toString(System.nanoTime(), 36) + ".");
         connection.send("CONNECT {\"verbose\":false,\"headers\":true,\"no_responders\":true,\"lang\":\"bench\","
-                + "\"version\":\"1\",\"protocol\":1}\r\nPING\r\nSUB " + connection.inbox + "* 1\r\n");
+                + credentials + "\"version\":\"1\",\"protocol\":1}\r\nSUB " + connection.inbox + "* 1\r\n");
         connection.reader.start();
         return connection;
     }
@@ -80,15 +98,65 @@ final class ApiConnection implements AutoCloseable {
 
     /** Sends a request; the answer is told at most once. */
     void request(String subject, byte[] body, Answer answer) throws IOException {
+        request(subject, "", body, answer);
+    }
+
+    /** @param header one line, or empty */
+    void request(String subject, String header, byte[] body, Answer answer) throws IOException {
         long id = next.incrementAndGet();
         waiting.put(id, answer);
-        String head = "PUB " + subject + " " + inbox + id + " " + body.length + "\r\n";
-        synchronized (out) {
-            out.write(head.getBytes(StandardCharsets.ISO_8859_1));
-            out.write(body);
-            out.write(LINE);
-            flushElsewhere();
+        String head = header.isEmpty()
+                ? "PUB " + subject + " " + inbox + id + " " + body.length + "\r\n"
+                : withHeaders(subject + " " + inbox + id, "NATS/1.0\r\n" + header + "\r\n\r\n", body.length);
+        try {
+            synchronized (out) {
+                out.write(head.getBytes(StandardCharsets.ISO_8859_1));
+                out.write(body);
+                out.write(LINE);
+                flushElsewhere();
+            }
+            if (lost) {
+                throw new EOFException("the connection is closed " + error);
+            }
+        } catch (IOException e) {
+            // Otherwise the connection's thread has reported the loss already.
+            if (waiting.remove(id) != null) {
+                throw e;
+            }
         }
+    }
+
+    private static String withHeaders(String subjects, String headers, int bodyLength) {
+        return "HPUB " + subjects + " " + headers.length() + " " + (headers.length() + bodyLength) + "\r\n" + headers;
+    }
+
+    /** Sends protocol lines and waits until the server has taken them; false when it has closed the connection. */
+    boolean sendAndWait(String lines) throws IOException, InterruptedException {
+        if (lost) {
+            return false;
+        }
+        try {
+            send(lines + "PING\r\n");
+        } catch (IOException e) {
+            // What the server said before it closed is still to be read.
+            reader.join(TimeUnit.SECONDS.toMillis(PONG_SECONDS));
+            return false;
+        }
+        Boolean pong = pongs.poll(PONG_SECONDS, TimeUnit.SECONDS);
+        if (pong == null) {
+            throw new IOException("no PONG in " + PONG_SECONDS + " s");
+        }
+        return pong;
+    }
+
+    /** The first -ERR line of the server; empty while there is none. */
+    String error() {
+        return error;
+    }
+
+    /** Messages that were no answer to a request, such as those of a consumer. */
+    long deliveries() {
+        return deliveries.get();
     }
 
     private void read() {
@@ -102,13 +170,23 @@ final class ApiConnection implements AutoCloseable {
                 } else {
                     if (begins("PING")) {
                         send("PONG\r\n");
+                    } else if (begins("PONG")) {
+                        pongs.add(true);
+                    } else if (begins("-ERR") && error.isEmpty()) {
+                        error = new String(input, at, end - at, StandardCharsets.UTF_8);
                     }
                     at = end + LINE.length;
                 }
             }
         } catch (IOException e) {
-            waiting.values().forEach(answer -> answer.answered(0, null));
-            waiting.clear();
+            lost = true;
+            pongs.add(false);
+            for (Long id : waiting.keySet()) {
+                Answer answer = waiting.remove(id);
+                if (answer != null) {
+                    answer.answered(0, null);
+                }
+            }
         }
     }
 
@@ -116,18 +194,30 @@ final class ApiConnection implements AutoCloseable {
     private void message(int end, boolean withHeaders) throws IOException {
         int size = (int) number(afterBlank(end));
         int headers = withHeaders ? (int) number(afterBlank(afterBlank(end) - 1)) : 0;
-        long id = number(at + (withHeaders ? "HMSG " : "MSG ").length() + inbox.length());
+        int subject = at + (withHeaders ? "HMSG " : "MSG ").length();
+        long id = input[subject] == '_' ? number(subject + inbox.length()) : 0;
         at = end + LINE.length;
         while (filled - at < size + LINE.length) {
             fill();
         }
         Answer answer = waiting.remove(id);
         int status = headers >= 12 && input[at + 8] == ' ' ? (int) number(at + 9) : 0;
-        byte[] body = Arrays.copyOfRange(input, at + headers, at + size);
+        int start = at;
         at += size + LINE.length;
         if (answer != null) {
-            answer.answered(status, body);
+            answer.answered(
+                    status, status == 0 ? Arrays.copyOfRange(input, start + headers, start + size) : firstLine(start));
+        } else if (id == 0) {
+            deliveries.incrementAndGet();
         }
+    }
+
+    private byte[] firstLine(int start) {
+        int end = start;
+        while (input[end] != '\r') {
+            end++;
+        }
+        return Arrays.copyOfRange(input, start, end);
     }
 
     /** Where the field begins that ends here. */

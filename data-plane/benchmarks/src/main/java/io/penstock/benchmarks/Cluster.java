@@ -5,9 +5,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
 
-/** Three nodes in three zones, made by configuration files. */
+/** One node alone, or several in as many zones, made by configuration files. */
 final class Cluster implements AutoCloseable {
     private static final long FORM_SECONDS = 60;
     private static final long POLL_NANOS = 20_000_000L;
@@ -21,20 +22,32 @@ final class Cluster implements AutoCloseable {
 
     /** Starts three nodes with this in their jetstream block, and waits until a stream can be made. */
     static Cluster start(Path executable, String jetStream) throws IOException, InterruptedException {
+        return start(executable, 3, new Node.Settings(jetStream, "", Map.of()));
+    }
+
+    static Cluster start(Path executable, int size, Node.Settings settings) throws IOException, InterruptedException {
         Cluster cluster = new Cluster(Files.createTempDirectory("penstock-bench-"));
         // Who interrupts a measurement leaves nothing behind.
         Runtime.getRuntime().addShutdownHook(new Thread(cluster::abandon));
         try {
-            List<Integer> routes =
-                    List.of(ServerProcess.freePort(), ServerProcess.freePort(), ServerProcess.freePort());
+            List<Integer> routes = new ArrayList<>();
+            while (routes.size() < size) {
+                routes.add(ServerProcess.freePort());
+            }
             for (int i = 0; i < routes.size(); i++) {
-                Node node = new Node(executable, cluster.folder, "n" + (i + 1));
-                node.configure(jetStream, routes.get(i), routes);
+                Node node = new Node(executable, cluster.folder, "n" + (i + 1), settings);
+                if (size == 1) {
+                    node.configureAlone();
+                } else {
+                    node.configure(routes.get(i), routes);
+                }
                 cluster.nodes.add(node);
                 node.start();
             }
             cluster.awaitHealthy(cluster.nodes, FORM_SECONDS);
-            cluster.awaitStreams();
+            if (size > 1) {
+                cluster.awaitStreams();
+            }
             return cluster;
         } catch (IOException | InterruptedException | RuntimeException e) {
             cluster.close();
@@ -49,9 +62,10 @@ final class Cluster implements AutoCloseable {
             Api api = new Api(connection);
             while (true) {
                 try {
-                    String leader = api.create(Api.stream("probe", "probe"));
+                    String leader =
+                            api.create(Api.stream("probe", "probe").put("num_replicas", Math.min(3, nodes.size())));
                     api.ask("STREAM.DELETE.probe", new byte[0]);
-                    System.err.println("three nodes, the first stream is led by " + leader);
+                    System.err.println(nodes.size() + " nodes, the first stream is led by " + leader);
                     return;
                 } catch (IOException e) {
                     if (System.nanoTime() > until) {

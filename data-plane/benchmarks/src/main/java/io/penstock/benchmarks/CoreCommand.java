@@ -3,6 +3,7 @@ package io.penstock.benchmarks;
 import io.penstock.benchmarks.NatsBench.Figures;
 import io.penstock.benchmarks.Report.Round;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
@@ -16,7 +17,7 @@ import picocli.CommandLine.Mixin;
         description = "nats bench pub/sub 1:1 at 16 B, 128 B, 1 KiB and 1:8 at 128 B.")
 final class CoreCommand implements Callable<Integer> {
     /** One shape of traffic; messages are per publisher. */
-    private record Scenario(String name, int size, int subscribers, int messages) {}
+    record Scenario(String name, int size, int subscribers, int messages) {}
 
     private static final List<Scenario> SCENARIOS = List.of(
             new Scenario("core 1:1 16 B", 16, 1, 4_000_000),
@@ -37,12 +38,12 @@ final class CoreCommand implements Callable<Integer> {
                 ServerProcess reference = ServerProcess.start(servers.executable(Side.REFERENCE), "")) {
             for (Scenario scenario : SCENARIOS) {
                 for (int i = 0; i < WARM_UP_RUNS; i++) {
-                    run(ours, scenario);
+                    run(servers.cli(), ours, "", scenario);
                 }
-                run(reference, scenario);
+                run(servers.cli(), reference, "", scenario);
                 for (int round = 0; round < servers.rounds(); round++) {
-                    report.add(scenario.name(), Side.OURS, run(ours, scenario));
-                    report.add(scenario.name(), Side.REFERENCE, run(reference, scenario));
+                    report.add(scenario.name(), Side.OURS, run(servers.cli(), ours, "", scenario));
+                    report.add(scenario.name(), Side.REFERENCE, run(servers.cli(), reference, "", scenario));
                 }
             }
             report.print();
@@ -52,16 +53,15 @@ final class CoreCommand implements Callable<Integer> {
         return 0;
     }
 
-    private Round run(ServerProcess server, Scenario scenario) throws IOException, InterruptedException {
-        String shape = " bench.core --size " + scenario.size() + " --msgs ";
+    /** @param flags more for the CLI, each behind a space */
+    static Round run(Path cli, ServerProcess server, String flags, Scenario scenario)
+            throws IOException, InterruptedException {
+        String shape = " bench.core" + flags + " --size " + scenario.size() + " --msgs ";
         NatsBench subscribers = NatsBench.start(
-                servers.cli(),
-                server.url(),
-                "sub" + shape + scenario.messages() + " --clients " + scenario.subscribers());
+                cli, server.url(), "sub" + shape + scenario.messages() + " --clients " + scenario.subscribers());
         awaitSubscribers(server);
         long cpu = server.cpuNanos();
-        Figures published = NatsBench.start(
-                        servers.cli(), server.url(), "pub" + shape + scenario.messages() + " --clients 1")
+        Figures published = NatsBench.start(cli, server.url(), "pub" + shape + scenario.messages() + " --clients 1")
                 .await();
         Figures received = subscribers.await();
         long used = server.cpuNanos() - cpu;
@@ -70,7 +70,7 @@ final class CoreCommand implements Callable<Integer> {
     }
 
     /** The CLI says nothing when its subscriptions stand; both servers get the same generous moment. */
-    private static void awaitSubscribers(ServerProcess server) {
+    static void awaitSubscribers(ServerProcess server) {
         long until = System.nanoTime() + 700_000_000L;
         while (System.nanoTime() < until && !server.url().isEmpty()) {
             LockSupport.parkNanos(50_000_000L);

@@ -1,7 +1,6 @@
 package io.penstock.benchmarks;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -16,18 +15,10 @@ record Footprint(long residentMib, long heapMib, long threads, long descriptors,
     private static final Pattern USED = Pattern.compile("used (\\d+)K");
 
     static Footprint of(Node node, boolean java) throws IOException, InterruptedException {
-        long heap = -1;
-        if (java) {
-            jcmd(node.pid(), "GC.run");
-            heap = 0;
-            Matcher used = USED.matcher(jcmd(node.pid(), "GC.heap_info").split("Metaspace")[0]);
-            while (used.find()) {
-                heap += Long.parseLong(used.group(1)) / 1024;
-            }
-        }
-        String[] size = run("du", "-sk", node.store().toString()).split("\\s");
-        String files =
-                run("sh", "-c", "find " + node.store() + " -type f | wc -l").strip();
+        long heap = java ? heapKib(node) / 1024 : -1;
+        String[] size = Programs.run("du", "-sk", node.store().toString()).split("\\s");
+        String files = Programs.run("sh", "-c", "find " + node.store() + " -type f | wc -l")
+                .strip();
         return new Footprint(
                 Proc.residentMib(node.pid()),
                 heap,
@@ -37,18 +28,20 @@ record Footprint(long residentMib, long heapMib, long threads, long descriptors,
                 Long.parseLong(files));
     }
 
-    private static String jcmd(long pid, String command) throws IOException, InterruptedException {
-        Path tool = Path.of(System.getProperty("java.home"), "bin", "jcmd");
-        return run(tool.toString(), Long.toString(pid), command);
+    /** What survives a full collection. */
+    static long heapKib(Node node) throws IOException, InterruptedException {
+        jcmd(node.pid(), "GC.run");
+        long heap = 0;
+        Matcher used = USED.matcher(jcmd(node.pid(), "GC.heap_info").split("Metaspace")[0]);
+        while (used.find()) {
+            heap += Long.parseLong(used.group(1));
+        }
+        return heap;
     }
 
-    private static String run(String... command) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (process.waitFor() != 0) {
-            throw new IOException(String.join(" ", command) + ": " + output);
-        }
-        return output;
+    private static String jcmd(long pid, String command) throws IOException, InterruptedException {
+        Path tool = Path.of(System.getProperty("java.home"), "bin", "jcmd");
+        return Programs.run(tool.toString(), Long.toString(pid), command);
     }
 
     @Override

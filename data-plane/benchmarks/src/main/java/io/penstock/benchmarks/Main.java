@@ -11,6 +11,9 @@ import picocli.CommandLine.Command;
             CoreCommand.class,
             JetStreamCommand.class,
             ClusterCommand.class,
+            ShapesCommand.class,
+            NeighboursCommand.class,
+            MemoryCommand.class,
             ScaleCommand.class,
             StartCommand.class,
             RecoveryCommand.class

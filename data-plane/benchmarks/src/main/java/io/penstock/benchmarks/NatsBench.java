@@ -65,6 +65,11 @@ final class NatsBench {
         int _ = process.waitFor();
     }
 
+    /** Ends a command that runs until it is stopped. */
+    void stop() {
+        process.destroyForcibly().onExit().join();
+    }
+
     /** Waits for the end and reads the figures. */
     Figures await() throws IOException, InterruptedException {
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

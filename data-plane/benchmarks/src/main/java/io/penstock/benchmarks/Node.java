@@ -7,6 +7,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
@@ -14,21 +15,33 @@ import java.util.stream.Collectors;
 final class Node {
     private static final long STOP_SECONDS = 120;
 
+    /**
+     * What a measurement adds to a node.
+     *
+     * @param jetStream goes into the jetstream block
+     * @param configuration goes to the top level of the file
+     */
+    record Settings(String jetStream, String configuration, Map<String, String> environment) {
+        static final Settings NONE = new Settings("", "", Map.of());
+    }
+
     private final Path executable;
     private final Path folder;
     private final String name;
     private final int port = ServerProcess.freePort();
     private final int monitor = ServerProcess.freePort();
+    private final Settings settings;
     private Process process;
 
-    Node(Path executable, Path folder, String name) throws IOException {
+    Node(Path executable, Path folder, String name, Settings settings) throws IOException {
+        this.settings = settings;
         this.executable = executable;
         this.folder = folder;
         this.name = name;
     }
 
     /** Writes the file that makes it part of a cluster. */
-    void configure(String jetStream, int route, List<Integer> routes) throws IOException {
+    void configure(int route, List<Integer> routes) throws IOException {
         String addresses =
                 routes.stream().map(r -> "\"nats-route://127.0.0.1:" + r + '"').collect(Collectors.joining(", "));
         Files.writeString(folder.resolve(name + ".conf"), """
@@ -39,8 +52,9 @@ final class Node {
                 jetstream { store_dir: "%4$s", unique_tag: "az:"
                   %5$s }
                 cluster { name: bench, listen: "127.0.0.1:%6$d", routes: [%7$s] }
+                %8$s
                 """.formatted(
-                        name, port, monitor, store(), jetStream, route, addresses));
+                name, port, monitor, store(), settings.jetStream(), route, addresses, settings.configuration()));
     }
 
     /** Writes the file of a node that is alone. */
@@ -48,18 +62,22 @@ final class Node {
         Files.writeString(folder.resolve(name + ".conf"), """
                 listen: "127.0.0.1:%d"
                 http: "127.0.0.1:%d"
-                jetstream { store_dir: "%s" }
-                """.formatted(port, monitor, store()));
+                jetstream { store_dir: "%s"
+                  %s }
+                %s
+                """.formatted(
+                        port, monitor, store(), settings.jetStream(), settings.configuration()));
     }
 
     void start() throws IOException {
-        process = new ProcessBuilder(
+        ProcessBuilder builder = new ProcessBuilder(
                         executable.toString(),
                         "-c",
                         folder.resolve(name + ".conf").toString())
                 .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
-                .start();
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
+        builder.environment().putAll(settings.environment());
+        process = builder.start();
     }
 
     /** Lets it end in order, or kills it. */

@@ -25,6 +25,11 @@ final class Proc {
         return status(pid, "VmRSS:") / 1024;
     }
 
+    /** The most that was ever resident, in MiB. */
+    static long peakResidentMib(long pid) throws IOException {
+        return status(pid, "VmHWM:") / 1024;
+    }
+
     static long threads(long pid) throws IOException {
         return status(pid, "Threads:");
     }

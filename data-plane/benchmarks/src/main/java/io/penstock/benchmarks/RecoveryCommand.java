@@ -37,7 +37,7 @@ final class RecoveryCommand implements Callable<Integer> {
         boolean whole = true;
         for (Side side : Side.values()) {
             Path folder = Files.createTempDirectory("penstock-recovery-");
-            Node node = new Node(servers.executable(side), folder, "r");
+            Node node = new Node(servers.executable(side), folder, "r", Node.Settings.NONE);
             try {
                 whole &= measure(side, node);
             } finally {

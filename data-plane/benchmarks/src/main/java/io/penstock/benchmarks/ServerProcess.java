@@ -55,6 +55,10 @@ final class ServerProcess implements AutoCloseable {
         return new ServerProcess(process, port, folder, System.nanoTime() - begin);
     }
 
+    int port() {
+        return port;
+    }
+
     String url() {
         return "nats://127.0.0.1:" + port;
     }

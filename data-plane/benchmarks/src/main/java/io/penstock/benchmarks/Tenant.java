@@ -1,0 +1,107 @@
+package io.penstock.benchmarks;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Random;
+import java.util.function.LongFunction;
+
+/** A connection of one account, with the requests that the cases share. */
+final class Tenant implements AutoCloseable {
+    /** The account that is watched; clients without credentials belong to it. */
+    static final String QUIET = "quiet";
+
+    static final String LOUD = "loud";
+
+    /** As loud, under the rate limits of {@link #accounts}. */
+    static final String LIMITED = "limited";
+
+    private static final int BYTES_IN_FLIGHT = 4 << 20;
+
+    private final Node node;
+    private final String user;
+    private final int replicas;
+    private final ApiConnection connection;
+    private final Api api;
+
+    Tenant(Node node, String user, int replicas) throws IOException {
+        this.node = node;
+        this.user = user;
+        this.replicas = replicas;
+        this.connection = ApiConnection.open(node.port(), user);
+        this.api = new Api(connection);
+    }
+
+    /** The configuration of the three accounts; each user's password is its name. */
+    static String accounts(String rateLimits) {
+        return """
+                accounts {
+                  QUIET { jetstream: enabled, users: [{user: quiet, password: quiet}] }
+                  LOUD { jetstream: enabled, users: [{user: loud, password: loud}] }
+                  LIMITED { jetstream: enabled, users: [{user: limited, password: limited}]
+                    %s }
+                  SYS { users: [{user: sys, password: sys}] }
+                }
+                system_account: SYS
+                no_auth_user: quiet
+                """.formatted(rateLimits);
+    }
+
+    ApiConnection connection() {
+        return connection;
+    }
+
+    int port() {
+        return node.port();
+    }
+
+    String url() {
+        return "nats://" + user + ":" + user + "@127.0.0.1:" + node.port();
+    }
+
+    /** The configuration of a file stream on the subjects {@code <name>.>}. */
+    ObjectNode stream(String name) {
+        return Api.stream(name, name + ".>").put("num_replicas", replicas);
+    }
+
+    void create(ObjectNode stream) throws IOException, InterruptedException {
+        api.create(stream);
+    }
+
+    /** Asks the JetStream API; an error in the answer is thrown. */
+    JsonNode ask(String subject, String body) throws IOException, InterruptedException {
+        JsonNode answer = api.ask(subject, body.getBytes(StandardCharsets.UTF_8));
+        if (answer.has("error")) {
+            throw new IOException(subject + " failed: " + answer.get("error"));
+        }
+        return answer;
+    }
+
+    RequestLoad.Request apiRequest(String subject, String body) {
+        return new RequestLoad.Request(connection, "$JS.API." + subject, body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The request for a durable pull consumer; {@code more} are further fields of its configuration, each behind a comma. */
+    RequestLoad.Request consumer(String stream, String name, String more) {
+        return apiRequest(
+                "CONSUMER.CREATE." + stream + "." + name,
+                "{\"stream_name\":\"" + stream + "\",\"config\":{\"durable_name\":\"" + name
+                        + "\",\"ack_policy\":\"explicit\"" + more + "}}");
+    }
+
+    /** Publishes up to the first refusal. */
+    RequestLoad.Result publish(long count, int size, LongFunction<String> subject) throws InterruptedException {
+        byte[] body = new byte[size];
+        new Random(size).nextBytes(body);
+        return RequestLoad.untilRefused(
+                Math.clamp(BYTES_IN_FLIGHT / size, 1, 4_000),
+                count,
+                (number, slot) -> new RequestLoad.Request(connection, subject.apply(number), body));
+    }
+
+    @Override
+    public void close() throws IOException {
+        connection.close();
+    }
+}
