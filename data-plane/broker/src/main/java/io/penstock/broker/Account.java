@@ -3,6 +3,7 @@ package io.penstock.broker;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.Restriction;
+import io.penstock.broker.memory.AccountMemory;
 import io.penstock.broker.metering.MeterReading;
 import io.penstock.broker.metering.TrafficStats;
 import io.penstock.broker.ratelimit.RateLimitStats;
@@ -69,6 +70,9 @@ public interface Account {
     int subscriptionCount();
 
     TrafficStats traffic();
+
+    /** Its shares in the memory budgets of this node. */
+    AccountMemory memory();
 
     /** How rate limits have affected its connections to this node. */
     default RateLimitStats rateLimitStats() {

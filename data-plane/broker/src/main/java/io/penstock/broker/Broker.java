@@ -1,5 +1,6 @@
 package io.penstock.broker;
 
+import io.penstock.broker.memory.MemoryStats;
 import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.route.ClusterView;
 import io.penstock.broker.route.RouteSnapshot;
@@ -80,6 +81,9 @@ public interface Broker extends AutoCloseable {
     List<ConnectionSnapshot> closedConnections();
 
     BrokerStats stats();
+
+    /** How much of the memory that clients can grow is in use. */
+    MemoryStats memory();
 
     /** The number of tasks that wait for each event loop, by the loop's name. */
     Map<String, Long> queueLengths();

@@ -39,7 +39,11 @@ public enum ClosedReason {
     KICKED("Kicked"),
     PROXY_NOT_TRUSTED("Proxy Not Trusted"),
     PROXY_REQUIRED("Proxy Required"),
-    ACCOUNT_SUSPENDED("Account Suspended");
+    ACCOUNT_SUSPENDED("Account Suspended"),
+    SLOW_CONSUMER_NODE_MEMORY("Slow Consumer (Node Memory)"),
+    SUBSCRIPTION_MEMORY_EXCEEDED("Subscription Memory Exceeded"),
+    INPUT_MEMORY_EXCEEDED("Input Memory Exceeded"),
+    OUT_OF_MEMORY("Server Out Of Memory");
 
     private final String text;
 

@@ -31,11 +31,21 @@ public final class ProtocolParser {
     private static final int MAX_SIZE_DIGITS = 9;
     private static final int FIRST_MESSAGE_BYTES = 64 * 1024;
     private static final int KEPT_MESSAGE_BYTES = 4 * 1024;
+
+    /** Payloads of this size are not loaded from an {@link InputSource}. */
+    private static final int LEFT_IN_SOURCE_FROM = 768;
+
     private static final byte[] EMPTY = {};
 
     private final ProtocolSink sink;
     /** Null while nobody looks on, which is nearly always. */
     private ProtocolTap tap;
+
+    /** Null when all input is in the array. */
+    private InputSource source;
+
+    private boolean payloadInSource;
+    private boolean lastWasMessage;
 
     private int maxControlLine;
     private int maxPayload;
@@ -93,6 +103,39 @@ public final class ProtocolParser {
         tap = onlooker;
     }
 
+    /** Lets {@link #parse} read beyond its range to the end of a message, and leave large payloads where they are. */
+    public void setSource(InputSource input) {
+        source = input;
+    }
+
+    /** Whether the payload of the last message was left in the source; its line and headers are in the array. */
+    public boolean isPayloadInSource() {
+        return payloadInSource;
+    }
+
+    /** The length of the last message's subjects and headers while large messages follow each other, else 0. */
+    public int nextLineHint() {
+        boolean large = totalLength - headerLength >= LEFT_IN_SOURCE_FROM && lastWasMessage;
+        return large && state == State.OPERATION ? subjectLength() + replyLength + headerLength : 0;
+    }
+
+    /** Bytes of the buffers for an operation that came in pieces. */
+    public int bufferedBytes() {
+        return line.length + message.length;
+    }
+
+    /** What {@link #bufferedBytes} will be when the message that is being gathered is complete. */
+    public int announcedBytes() {
+        return line.length + Math.max(message.length, state == State.PAYLOAD ? messageNeeded : 0);
+    }
+
+    /** Drops an unfinished operation; nothing more is parsed. */
+    public void discard() {
+        state = State.FAILED;
+        line = EMPTY;
+        message = EMPTY;
+    }
+
     /** Whether another operation than CONNECT is first put to the sink. */
     public void setAwaitingConnect(boolean awaiting) {
         awaitingConnect = awaiting;
@@ -110,7 +153,7 @@ public final class ProtocolParser {
     /**
      * Reads from {@code from} to {@code to}.
      *
-     * @return where it ended: {@code to} unless it was stopped or failed
+     * @return where it ended: {@code to} unless it was stopped, or took the rest of a message from the source
      */
     public int parse(byte[] bytes, int from, int to) {
         int position = from;
@@ -142,6 +185,10 @@ public final class ProtocolParser {
     public byte[] keepMessage(byte[] bytes) {
         if (bytes == message) {
             return bytes;
+        }
+        if (payloadInSource) {
+            source.load(payloadStart, payloadStart + totalLength);
+            payloadInSource = false;
         }
         int start = tokenStart[0];
         for (int i = 0; i < tokens; i++) {
@@ -207,6 +254,7 @@ public final class ProtocolParser {
             return position;
         }
         Verb verb = Verb.at(bytes, position, to);
+        lastWasMessage = verb == Verb.PUB || verb == Verb.HPUB;
         if (verb == null) {
             return Verb.mayBegin(bytes, position, to)
                     ? keepLine(bytes, position, to)
@@ -426,10 +474,27 @@ public final class ProtocolParser {
         canonical = isCanonical(bytes, withHeaders);
         payloadStart = lineEnd;
         int needed = totalLength + 2;
+        payloadInSource = false;
         if (bytes != line && to - lineEnd >= needed) {
             return emit(bytes, lineEnd + needed, to);
         }
+        if (source != null && source.holds(bytes, lineEnd + needed)) {
+            loadMessage(to, lineEnd + needed);
+            return emit(bytes, lineEnd + needed, to);
+        }
         return gather(bytes, start, to, needed);
+    }
+
+    private void loadMessage(int loaded, int end) {
+        payloadInSource = tap == null && totalLength - headerLength >= LEFT_IN_SOURCE_FROM;
+        if (!payloadInSource) {
+            source.load(loaded, end);
+            return;
+        }
+        if (loaded < payloadStart + headerLength) {
+            source.load(loaded, payloadStart + headerLength);
+        }
+        source.load(end - 2, end);
     }
 
     private boolean isCanonical(byte[] bytes, boolean withHeaders) {
@@ -484,7 +549,7 @@ public final class ProtocolParser {
     private int moreOfPayload(byte[] bytes, int position, int to) {
         int take = Math.min(to - position, messageNeeded - messageFilled);
         if (message.length < messageFilled + take) {
-            ensureMessage(Math.min(messageNeeded, Math.max(messageFilled + take, message.length * 2)));
+            ensureMessage(Math.min(messageNeeded, Math.max(messageFilled + take, message.length * 8)));
         }
         System.arraycopy(bytes, position, message, messageFilled, take);
         messageFilled += take;

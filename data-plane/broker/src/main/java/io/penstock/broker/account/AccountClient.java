@@ -11,9 +11,11 @@ import io.penstock.broker.routing.Origin;
 import io.penstock.broker.routing.Router;
 import io.penstock.broker.routing.SubscriptionTarget;
 import io.penstock.broker.trace.ProtocolTrace;
+import io.penstock.broker.transport.Content;
 import io.penstock.broker.transport.Lane;
 import io.penstock.broker.transport.Lanes;
 import io.penstock.protocol.Subjects;
+import java.nio.ByteBuffer;
 
 /** A part of the server as a client of one account. */
 final class AccountClient implements InternalClient {
@@ -65,13 +67,17 @@ final class AccountClient implements InternalClient {
 
     @Override
     public boolean publish(String subject, String reply, byte[] headers, byte[] payload) {
-        return lanes.on(lane -> route(lane, subject, null, reply, headers, payload)) > 0;
+        return deliver(subject, subject, reply, headers, payload);
     }
 
     @Override
     public boolean deliver(String route, String subject, String reply, byte[] headers, byte[] payload) {
-        String shown = subject.equals(route) ? null : subject;
-        return lanes.on(lane -> route(lane, route, shown, reply, headers, payload)) > 0;
+        return send(route, subject, reply, headers, payload, Content::set);
+    }
+
+    @Override
+    public boolean deliver(String route, String subject, String reply, ByteBuffer headers, ByteBuffer payload) {
+        return send(route, subject, reply, headers, payload, Content::set);
     }
 
     @Override
@@ -83,27 +89,36 @@ final class AccountClient implements InternalClient {
         }
     }
 
-    private int route(Lane lane, String route, String shown, String reply, byte[] headers, byte[] payload) {
+    /** Sets the content of a message from arrays or from buffers. */
+    private interface Filler<T> {
+        void fill(Content content, T headers, T payload);
+    }
+
+    private <T> boolean send(String route, String subject, String reply, T headers, T payload, Filler<T> filler) {
+        Lane lane = lanes.enter();
         Router router = context.routers().of(lane);
         Envelope message = router.begin();
-        if (message == null) {
-            return 0;
-        }
         try {
+            if (message == null) {
+                return false;
+            }
             message.open(origin, account);
             message.setSubject(route);
             message.setReply(reply);
-            message.content().set(headers, payload);
-            if (shown != null) {
-                message.show(shown);
+            if (!subject.equals(route)) {
+                message.show(subject);
             }
+            filler.fill(message.content(), headers, payload);
             TraceOptions trace = context.node().options().trace();
             if (trace.system()) {
                 ProtocolTrace.published(trace, origin.kind(), message);
             }
-            return router.route(message);
+            return router.route(message) > 0;
         } finally {
-            router.end(message);
+            if (message != null) {
+                router.end(message);
+            }
+            lanes.leave(lane);
         }
     }
 

@@ -11,6 +11,7 @@ import io.penstock.broker.Subscription;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.Restriction;
+import io.penstock.broker.memory.AccountMemory;
 import io.penstock.broker.metering.MeterReading;
 import io.penstock.broker.metering.TrafficStats;
 import io.penstock.broker.route.WireName;
@@ -36,6 +37,7 @@ public final class LocalAccount implements RoutingAccount {
     private final AccountContext context;
     private final String name;
     private final byte[] routePrefix;
+    private final AccountMemory memory;
     private final InterestGraph graph;
     private final AccountConnections connections;
     private final LongAdder slowConsumers = new LongAdder();
@@ -56,7 +58,8 @@ public final class LocalAccount implements RoutingAccount {
         this.name = name;
         this.publicName = name;
         this.routePrefix = (WireName.encode(name) + " ").getBytes(StandardCharsets.US_ASCII);
-        this.graph = new InterestGraph(name, context.routers().lanes().count(), announcer);
+        this.memory = context.node().memory().open(name);
+        this.graph = new InterestGraph(name, memory, context.routers().lanes().count(), announcer);
         this.connections = new AccountConnections(context.node().identity().name());
     }
 
@@ -159,7 +162,8 @@ public final class LocalAccount implements RoutingAccount {
 
     void forgotten() {
         gone = true;
-        graph.announceAll();
+        graph.close();
+        memory.close();
     }
 
     @Override
@@ -227,6 +231,11 @@ public final class LocalAccount implements RoutingAccount {
     }
 
     // Settings and counters.
+
+    @Override
+    public AccountMemory memory() {
+        return memory;
+    }
 
     @Override
     public String name() {

@@ -62,6 +62,7 @@ public final class LocalRegistry implements AccountRegistry {
         LocalAccount made = new LocalAccount(context, name, cluster);
         LocalAccount before = accounts.putIfAbsent(name, made);
         if (before != null) {
+            made.memory().close();
             return before;
         }
         if (cluster != null) {

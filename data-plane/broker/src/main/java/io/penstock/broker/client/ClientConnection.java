@@ -39,6 +39,7 @@ public final class ClientConnection extends SocketConnection implements ClientEn
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
 
     final ClientContext context;
+    final SubscriptionMemory memory;
     public final ClientSession session;
 
     /** Written by the loop before the connection is in any graph; read by all lanes. */
@@ -58,7 +59,7 @@ public final class ClientConnection extends SocketConnection implements ClientEn
 
     private volatile ConnectionInfo info;
     private Consumer<ClosedReason> farewell = reason -> {};
-    private ClientInput input;
+
     private CookieCredentials cookies = CookieCredentials.NONE;
 
     public ClientConnection(ClientContext context, LoopLane lane, Channel channel, ConnectionInfo info) {
@@ -66,11 +67,13 @@ public final class ClientConnection extends SocketConnection implements ClientEn
                 context.routers().lanes(),
                 lane,
                 channel,
+                context.node().memory().unauthenticated(),
                 context.pingInterval(info.type()).toNanos(),
                 context.options().pingMax());
         this.context = context;
         this.info = info;
         this.label = ConnectionLabel.of(info);
+        this.memory = new SubscriptionMemory(this);
         this.session = new ClientSession(this);
         applyOptions();
         applyTrace();
@@ -116,14 +119,6 @@ public final class ClientConnection extends SocketConnection implements ClientEn
 
     public void setCookies(CookieCredentials credentials) {
         cookies = credentials;
-    }
-
-    public ClientInput input() {
-        return input;
-    }
-
-    void setInput(ClientInput handler) {
-        input = handler;
     }
 
     void setInfo(ConnectionInfo changed) {
@@ -201,6 +196,18 @@ public final class ClientConnection extends SocketConnection implements ClientEn
     @Override
     public void reportSlow(ClosedReason reason) {
         context.clients().slowConsumer(this, reason);
+    }
+
+    @Override
+    protected void reportMemory(ClosedReason reason) {
+        LOG.warn("{} - closing the connection: {}", label(), reason);
+    }
+
+    @Override
+    protected byte[] explain(ClosedReason reason) {
+        return ErrorText.line(ErrorText.cutOff(
+                isSlow(reason) ? ErrorText.SLOW_CONSUMER : reason.text(),
+                request().language()));
     }
 
     @Override

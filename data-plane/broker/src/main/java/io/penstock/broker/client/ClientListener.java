@@ -22,7 +22,7 @@ public final class ClientListener {
     }
 
     public void accept(Channel channel, LoopLane lane) {
-        ChannelSettings.apply(channel);
+        ChannelSettings.apply(channel, lane);
         InetSocketAddress peer = (InetSocketAddress) channel.remoteAddress();
         ConnectionInfo info = new ConnectionInfo(
                 context.node().nextId(),
@@ -89,7 +89,7 @@ public final class ClientListener {
     private static void infoThenTls(ClientConnection connection, TlsStart start, boolean plainAllowed) {
         connection.session.sendInfo(false);
         // In the clear, so it must be past the place where TLS will stand.
-        connection.lane.flush();
+        connection.flush();
         if (plainAllowed) {
             start.sniff();
         } else {

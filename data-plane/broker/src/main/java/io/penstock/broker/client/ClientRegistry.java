@@ -9,8 +9,8 @@ import io.penstock.broker.ConnectionType;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.context.EventListeners;
 import io.penstock.broker.context.NodeState;
+import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.transport.ErrorText;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -74,7 +74,7 @@ public final class ClientRegistry {
     }
 
     void slowConsumer(ClientConnection connection, ClosedReason reason) {
-        boolean pending = reason == ClosedReason.SLOW_CONSUMER_PENDING_BYTES;
+        boolean pending = reason != ClosedReason.SLOW_CONSUMER_WRITE_DEADLINE;
         (pending ? counters.slowPending : counters.slowDeadline).increment();
         LocalAccount account = connection.session.account();
         if (account != null) {
@@ -87,9 +87,11 @@ public final class ClientRegistry {
     /** A connection came to its end; its account is still set. */
     public void ended(ClientConnection connection, ClosedReason reason) {
         connections.remove(connection.id(), connection);
+        BrokerOptions options = node.options();
         closed.add(
-                Snapshots.of(connection, Instant.now(), reason, true),
-                node.options().maxClosedClients());
+                Snapshots.ofClosed(connection, reason),
+                options.maxClosedClients(),
+                options.maxSubscriptionMemory() / 4);
         connection.log("Client connection closed: {}", reason.text());
         if (connection.account() != null) {
             events.tell(listener -> listener.disconnected(connection, reason));
@@ -154,7 +156,7 @@ public final class ClientRegistry {
 
     public List<ConnectionSnapshot> open(boolean withSubscriptions) {
         return connections.values().stream()
-                .map(connection -> Snapshots.of(connection, null, null, withSubscriptions))
+                .map(connection -> Snapshots.ofOpen(connection, withSubscriptions))
                 .toList();
     }
 

@@ -11,11 +11,12 @@ import io.penstock.broker.Subscription;
 import io.penstock.broker.UserLimits;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.broker.internal.ReadPause;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.routing.SubscriptionEntry;
 import io.penstock.broker.transport.ErrorText;
-import io.penstock.broker.transport.ReadHolds;
+import io.penstock.broker.transport.Lane;
 import io.penstock.protocol.ParseFailure;
 import io.penstock.protocol.ProtocolParser;
 import io.penstock.protocol.ProtocolSink;
@@ -57,8 +58,8 @@ public final class ClientSession implements ProtocolSink {
     private ScheduledFuture<?> authTimer;
     private ScheduledFuture<?> expiryTimer;
     private boolean connectInfoSent;
-    /** False while an answer of the authenticator is awaited. */
-    private boolean reading = true;
+    /** Null unless an answer of the authenticator is awaited. */
+    private ReadPause authenticating;
 
     private int maxPayload;
 
@@ -134,6 +135,7 @@ public final class ClientSession implements ProtocolSink {
 
     @Override
     public void onConnect(byte[] bytes, int offset, int length) {
+        connection.lane.spend(Lane.WORK_BETWEEN_CHECKS);
         ConnectRequest read;
         try {
             read = ConnectJson.read(bytes, offset, length);
@@ -170,9 +172,7 @@ public final class ClientSession implements ProtocolSink {
             }
         });
         if (stage == Stage.AUTHENTICATING) {
-            reading = false;
-            parser.stop();
-            connection.holds().add(ReadHolds.AUTHENTICATING);
+            authenticating = connection.pauseInput();
         }
     }
 
@@ -184,11 +184,9 @@ public final class ClientSession implements ProtocolSink {
             case AuthResult.Rejected rejected -> refuse(rejected);
             case AuthResult.Accepted accepted -> bind(accepted);
         }
-        if (stage == Stage.CONNECTED && !reading) {
-            reading = true;
-            parser.resume();
-            connection.holds().remove(ReadHolds.AUTHENTICATING);
-            connection.input().readDeferred();
+        if (authenticating != null) {
+            authenticating.resume();
+            authenticating = null;
         }
     }
 
@@ -201,6 +199,10 @@ public final class ClientSession implements ProtocolSink {
         LocalAccount bound = (LocalAccount) accepted.account();
         identity = accepted.identity();
         connection.setLabel(ConnectionLabel.of(connection.info(), request, bound, identity));
+        if (!connection.memory.bind(bound, identity, request)) {
+            connection.close(ClosedReason.SUBSCRIPTION_MEMORY_EXCEEDED, ErrorText.ACCOUNT_CONNECTIONS);
+            return;
+        }
         if (!bound.admit(connection)) {
             Restriction restriction = bound.restriction();
             if (restriction.stopsAll() && !identity.management()) {
@@ -210,6 +212,7 @@ public final class ClientSession implements ProtocolSink {
             }
             return;
         }
+        connection.bindMemory(bound.memory());
         account = bound;
         stage = Stage.CONNECTED;
         connection.echo = request.echo();
@@ -266,6 +269,7 @@ public final class ClientSession implements ProtocolSink {
             int queueLength,
             int sidOffset,
             int sidLength) {
+        connection.lane.spend(Lane.WORK_BETWEEN_CHECKS);
         String subject = text(bytes, subjectOffset, subjectLength);
         String queue = queueLength == 0 ? null : text(bytes, queueOffset, queueLength);
         String error = subscriptions.add(account, permissions, subject, queue, text(bytes, sidOffset, sidLength));
@@ -278,6 +282,7 @@ public final class ClientSession implements ProtocolSink {
 
     @Override
     public void onUnsubscribe(byte[] bytes, int sidOffset, int sidLength, int max) {
+        connection.lane.spend(Lane.WORK_BETWEEN_CHECKS);
         subscriptions.end(text(bytes, sidOffset, sidLength), max);
         if (request.verbose()) {
             connection.send(OK);
@@ -380,6 +385,8 @@ public final class ClientSession implements ProtocolSink {
         LocalAccount bound = account;
         if (bound != null) {
             subscriptions.removeAll();
+            publisher.unbind();
+            connection.memory.unbind();
             bound.release(connection);
             account = null;
         }
@@ -396,8 +403,8 @@ public final class ClientSession implements ProtocolSink {
             expiryTimer.cancel(false);
         }
         LocalAccount bound = account;
+        subscriptions.removeFromGraph();
         if (bound != null) {
-            subscriptions.removeFromGraph();
             bound.release(connection);
         }
     }

@@ -11,6 +11,8 @@ import io.penstock.broker.transport.ErrorText;
 import io.penstock.protocol.Subjects;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,6 +21,9 @@ import java.util.concurrent.ConcurrentHashMap;
 final class ConnectionSubscriptions {
     /** Queue group of the server itself. */
     private static final String RESERVED_QUEUE = "_sys_";
+
+    /** Subscriptions of a closed connection that leave the graph in one turn of the loop. */
+    private static final int REMOVED_IN_A_TURN = 500;
 
     private final ClientConnection connection;
     private final Map<String, SubscriptionEntry> bySid = new ConcurrentHashMap<>();
@@ -51,10 +56,15 @@ final class ConnectionSubscriptions {
         if (!Subjects.isValidPattern(subject)) {
             return ErrorText.INVALID_SUBJECT;
         }
+        long cost = account.graph().cost(subject, queue, sid);
+        if (!connection.memory.tryCharge(cost)) {
+            return ErrorText.SUBSCRIPTION_MEMORY;
+        }
         boolean management = connection.session.identity().management();
         SubscriptionEntry sub = new SubscriptionEntry(
                 account, subject, queue, SubscriptionTarget.Client.of(connection, sid, management));
         sub.setFilter(permissions.denyFilter(subject, queue));
+        sub.setCost(cost);
         bySid.put(sid, sub);
         account.graph().add(sub);
         return null;
@@ -86,6 +96,7 @@ final class ConnectionSubscriptions {
 
     private void removed(SubscriptionEntry sub) {
         sub.account().graph().remove(sub);
+        connection.memory.release(sub.cost());
         if (connection.trace != null) {
             connection.trace.ended(sub.sid());
         }
@@ -111,20 +122,29 @@ final class ConnectionSubscriptions {
     }
 
     void forget(SubscriptionEntry sub) {
-        if (bySid.remove(sub.sid(), sub) && connection.trace != null) {
-            connection.trace.ended(sub.sid());
+        if (bySid.remove(sub.sid(), sub)) {
+            removed(sub);
         }
     }
 
     void removeAll() {
-        removeFromGraph();
+        bySid.values().forEach(this::removed);
         bySid.clear();
     }
 
-    /** Takes them out of the account's graph but remembers them. */
+    /** Takes them out of the account's graph but remembers them; the connection takes no more messages. */
     void removeFromGraph() {
-        for (SubscriptionEntry sub : bySid.values()) {
-            removed(sub);
+        removeSome(bySid.values().iterator());
+    }
+
+    private void removeSome(Iterator<SubscriptionEntry> left) {
+        for (int i = 0; i < REMOVED_IN_A_TURN && left.hasNext(); i++) {
+            removed(left.next());
+        }
+        if (left.hasNext()) {
+            connection.lane.nextTurn(() -> removeSome(left));
+        } else {
+            connection.memory.unbind();
         }
     }
 
@@ -133,6 +153,6 @@ final class ConnectionSubscriptions {
     }
 
     Collection<Subscription> all() {
-        return new ArrayList<>(bySid.values());
+        return Collections.unmodifiableCollection(bySid.values());
     }
 }

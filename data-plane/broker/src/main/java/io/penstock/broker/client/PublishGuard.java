@@ -5,8 +5,7 @@ import io.penstock.broker.permission.ResponsePermission;
 import io.penstock.protocol.SubjectHash;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -16,13 +15,17 @@ import java.util.Map;
  */
 final class PublishGuard {
     private static final int CACHED = 128;
-    private static final int TRACKED_BEFORE_SWEEP = 1024;
+
+    private static final int LONGEST_CACHED = 128;
+    private static final int REPLY_BYTES = 112;
 
     private final Permissions permissions;
+    private final SubscriptionMemory memory;
     private final byte[][] subjects = new byte[CACHED][];
     private final boolean[] answers = new boolean[CACHED];
-    private final Map<String, Leave> replies = new HashMap<>();
-    private int sweepAt = TRACKED_BEFORE_SWEEP;
+
+    /** Oldest first. */
+    private final Map<String, Leave> replies = new LinkedHashMap<>();
 
     /** What is left of the leave to publish to one reply subject. */
     private static final class Leave {
@@ -35,7 +38,8 @@ final class PublishGuard {
         }
     }
 
-    PublishGuard(Permissions permissions) {
+    PublishGuard(Permissions permissions, SubscriptionMemory memory) {
+        this.memory = memory;
         this.permissions = permissions;
     }
 
@@ -45,7 +49,7 @@ final class PublishGuard {
         if (cached == null || !Arrays.equals(cached, 0, cached.length, bytes, offset, offset + length)) {
             cached = Arrays.copyOfRange(bytes, offset, offset + length);
             answers[slot] = permissions.canPublish(new String(cached, StandardCharsets.ISO_8859_1));
-            subjects[slot] = cached;
+            subjects[slot] = length <= LONGEST_CACHED ? cached : null;
         }
         return answers[slot] || (!replies.isEmpty() && takeReply(cached, now));
     }
@@ -57,11 +61,11 @@ final class PublishGuard {
             return false;
         }
         if (leave.until - now < 0 || leave.left == 0) {
-            replies.remove(reply);
+            forget(reply);
             return false;
         }
         if (leave.left > 0 && --leave.left == 0) {
-            replies.remove(reply);
+            forget(reply);
         }
         return true;
     }
@@ -76,19 +80,47 @@ final class PublishGuard {
                 ? now + Long.MAX_VALUE / 2
                 : now + Math.min(responses.ttl().toNanos(), Long.MAX_VALUE / 2);
         for (String reply : subjects) {
-            replies.put(reply, new Leave(responses.maxMessages(), until));
+            // An entry that is renewed goes to the end.
+            if (replies.remove(reply) != null || makeRoom(reply)) {
+                replies.put(reply, new Leave(responses.maxMessages(), until));
+            }
         }
-        if (replies.size() > sweepAt) {
-            sweep(now);
+        sweep(now);
+    }
+
+    /** Charges an entry. When the account is refused the memory, the oldest entries make room. */
+    private boolean makeRoom(String reply) {
+        for (int dropped = 0; !memory.tryCharge(cost(reply)); dropped++) {
+            if (replies.isEmpty() || dropped == 2) {
+                return false;
+            }
+            forget(replies.keySet().iterator().next());
+        }
+        return true;
+    }
+
+    private static long cost(String reply) {
+        return REPLY_BYTES + reply.length();
+    }
+
+    private void forget(String reply) {
+        replies.remove(reply);
+        memory.release(cost(reply));
+    }
+
+    /** Entries expire in the order in which they came. */
+    private void sweep(long now) {
+        while (!replies.isEmpty()) {
+            Map.Entry<String, Leave> oldest = replies.entrySet().iterator().next();
+            if (oldest.getValue().until - now >= 0) {
+                return;
+            }
+            forget(oldest.getKey());
         }
     }
 
-    private void sweep(long now) {
-        for (Iterator<Leave> it = replies.values().iterator(); it.hasNext(); ) {
-            if (it.next().until - now < 0) {
-                it.remove();
-            }
-        }
-        sweepAt = Math.max(TRACKED_BEFORE_SWEEP, replies.size() * 2);
+    /** Forgets all replies. */
+    void close() {
+        List.copyOf(replies.keySet()).forEach(this::forget);
     }
 }

@@ -60,9 +60,17 @@ final class Publisher {
         counters = bound.graph().lane(lane);
         connection.outbound.egress.bind(connection.identity().management() ? null : counters.metered);
         request = said;
-        guard = new PublishGuard(permissions);
+        unbind();
+        guard = new PublishGuard(permissions, connection.memory);
         management = connection.identity().management();
         guarded = !permissions.publishesFreely();
+    }
+
+    /** Forgets the replies that the client was allowed to give. */
+    void unbind() {
+        if (guard != null) {
+            guard.close();
+        }
     }
 
     void publish(ProtocolParser parsed, byte[] input) {
@@ -84,6 +92,9 @@ final class Publisher {
             message.replySlice().set(input, parsed.replyOffset(), parsed.replyLength());
             int tail = parsed.isTailCanonical() ? parsed.tailOffset() : -1;
             message.content().setParsed(input, parsed.contentOffset(), parsed.headerLength(), size, tail);
+            if (parsed.isPayloadInSource()) {
+                message.content().leaveIn(lane.readBuffer());
+            }
             publish(message);
         } finally {
             router.end(message);
@@ -163,7 +174,7 @@ final class Publisher {
         }
         boolean only = TraceRefusal.isOnlyTraced(message);
         byte[] subject = to.getBytes(StandardCharsets.ISO_8859_1);
-        if (guarded && !guard.allows(subject, 0, subject.length, lane.now)) {
+        if (guarded && !guard.allows(subject, 0, subject.length, lane.now())) {
             connection.send(ErrorText.line(ErrorText.publishDenied(to)));
         } else {
             TraceRefusal.tell(connection, account, message, to, !only);
@@ -185,7 +196,7 @@ final class Publisher {
 
     private boolean isAllowed(Envelope message) {
         Slice subject = message.subjectSlice();
-        return guard.allows(subject.bytes(), subject.offset(), subject.length(), lane.now);
+        return guard.allows(subject.bytes(), subject.offset(), subject.length(), lane.now());
     }
 
     private boolean isReserved(Envelope message) {

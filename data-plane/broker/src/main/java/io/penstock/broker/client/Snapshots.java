@@ -10,14 +10,26 @@ import java.util.List;
 
 /** Pictures of connections for monitoring. */
 public final class Snapshots {
+    /** Subscriptions that are remembered of a closed connection. */
+    private static final int CLOSED_SUBSCRIPTIONS = 1000;
+
     private Snapshots() {}
 
-    public static ConnectionSnapshot of(
-            ClientConnection connection, Instant stopped, ClosedReason reason, boolean withSubscriptions) {
+    static ConnectionSnapshot ofOpen(ClientConnection connection, boolean withSubscriptions) {
+        return of(connection, null, null, withSubscriptions ? Integer.MAX_VALUE : 0);
+    }
+
+    static ConnectionSnapshot ofClosed(ClientConnection connection, ClosedReason reason) {
+        return of(connection, Instant.now(), reason, CLOSED_SUBSCRIPTIONS);
+    }
+
+    private static ConnectionSnapshot of(
+            ClientConnection connection, Instant stopped, ClosedReason reason, int mostSubscriptions) {
         Account account = connection.account();
-        List<SubscriptionSnapshot> subscriptions = withSubscriptions
-                ? connection.subscriptions().stream().map(Snapshots::of).toList()
-                : List.of();
+        List<SubscriptionSnapshot> subscriptions = connection.session.subscriptions().stream()
+                .limit(mostSubscriptions)
+                .map(Snapshots::of)
+                .toList();
         return new ConnectionSnapshot(
                 connection.id(),
                 connection.kind(),

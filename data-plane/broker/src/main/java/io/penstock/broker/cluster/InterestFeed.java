@@ -1,10 +1,8 @@
 package io.penstock.broker.cluster;
 
-import io.netty.buffer.ByteBuf;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.route.WireName;
 import io.penstock.broker.routing.Interest;
-import io.penstock.broker.transport.Lane;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,7 +16,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * before its message leaves, since the marks of a lane are read before its bytes are taken.
  */
 final class InterestFeed {
-    private static final int BUFFER_BYTES = 16 * 1024;
 
     private final RouteConnection route;
     private final Queue<Interest> changed = new ConcurrentLinkedQueue<>();
@@ -53,7 +50,7 @@ final class InterestFeed {
 
     /** Tells all that the other side does not know, as after a change of the permissions; on the loop. */
     void tellAll() {
-        ByteBuf out = null;
+        StringBuilder out = null;
         for (LocalAccount account : route.context.registry().locals()) {
             if (route.carries(account.name())) {
                 for (Interest interest : account.graph().interest().all()) {
@@ -71,7 +68,7 @@ final class InterestFeed {
         if (!open || route.isClosing()) {
             return;
         }
-        ByteBuf out = null;
+        StringBuilder out = null;
         Interest interest;
         while ((interest = changed.poll()) != null) {
             out = tell(interest, out);
@@ -79,7 +76,7 @@ final class InterestFeed {
         pass(out);
     }
 
-    private ByteBuf tell(Interest interest, ByteBuf before) {
+    private StringBuilder tell(Interest interest, StringBuilder before) {
         LocalAccount account = route.context.registry().find(interest.account());
         boolean wanted = account != null && route.options().permissions().isImported(interest.pattern());
         int weight = wanted ? account.graph().interest().weight(interest) : 0;
@@ -87,7 +84,7 @@ final class InterestFeed {
         if (weight == (known == null ? 0 : known)) {
             return before;
         }
-        ByteBuf out = before == null ? Lane.allocator().directBuffer(BUFFER_BYTES) : before;
+        StringBuilder out = before == null ? new StringBuilder() : before;
         StringBuilder line = new StringBuilder(weight == 0 ? "RS- " : "RS+ ");
         if (!route.isDedicated()) {
             line.append(WireName.encode(interest.account())).append(' ');
@@ -102,13 +99,12 @@ final class InterestFeed {
         if (begun && route.trace != null) {
             route.trace.told(line.toString());
         }
-        out.writeBytes(line.append("\r\n").toString().getBytes(StandardCharsets.ISO_8859_1));
-        return out;
+        return out.append(line).append("\r\n");
     }
 
-    private void pass(ByteBuf lines) {
+    private void pass(StringBuilder lines) {
         if (lines != null) {
-            route.outbound.add(lines);
+            route.outbound.add(lines.toString().getBytes(StandardCharsets.ISO_8859_1));
         }
     }
 }

@@ -190,7 +190,7 @@ public final class Mesh implements ClusterView, ClusterInterest {
             var _ = channel.close();
             return false;
         }
-        ChannelSettings.apply(channel);
+        ChannelSettings.apply(channel, on);
         RouteConnection route = new RouteConnection(this, on, channel, admission, dial);
         connections.add(route);
         var _ = route.ended.thenRun(() -> {
@@ -507,6 +507,11 @@ public final class Mesh implements ClusterView, ClusterInterest {
     }
 
     // Interest, from any thread.
+
+    @Override
+    public int servers() {
+        return Math.max(expected, active.length + 1);
+    }
 
     @Override
     public void interestChanged(Interest interest) {

@@ -54,7 +54,6 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
     /** Those in force on this route; written by the loop. */
     private volatile ClusterOptions options;
 
-    private RouteInput input;
     private boolean reportedSlow;
     private boolean encrypted;
 
@@ -73,6 +72,7 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
                 mesh.context().lanes(),
                 lane,
                 channel,
+                mesh.context().node().memory().unauthenticated(),
                 admission.options().pingInterval().toNanos(),
                 admission.options().pingMax());
         this.context = mesh.context();
@@ -143,14 +143,6 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
 
     ClusterOptions options() {
         return options;
-    }
-
-    void setInput(RouteInput handler) {
-        input = handler;
-    }
-
-    RouteInput input() {
-        return input;
     }
 
     void setEncrypted() {
@@ -270,6 +262,17 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
             mesh.counters().slow.increment();
         }
         LOG.warn("{} - rid:{} - Slow Consumer Detected: {}", host, id, reason);
+    }
+
+    @Override
+    protected void reportMemory(ClosedReason reason) {
+        LOG.warn("{} - closing the route: {}", label(), reason);
+    }
+
+    /** A route is dialled again at once, and old messages must not arrive behind those of the new one. */
+    @Override
+    protected byte[] explain(ClosedReason reason) {
+        return null;
     }
 
     @Override

@@ -1,13 +1,10 @@
 package io.penstock.broker.cluster;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.handler.codec.DecoderException;
-import io.penstock.broker.ClosedReason;
 import io.penstock.broker.route.RouteParser;
 import io.penstock.broker.transport.InputHandler;
+import org.bouncycastle.util.encoders.DecoderException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,52 +22,49 @@ final class RouteInput extends InputHandler {
     }
 
     @Override
-    public void handlerAdded(ChannelHandlerContext context) {
-        super.handlerAdded(context);
-        route.setInput(this);
-    }
-
-    @Override
-    public int parse(byte[] bytes, int from, int to) {
+    protected int parse(byte[] bytes, int from, int to) {
         return parser.parse(bytes, from, to);
     }
 
     @Override
-    public void trim() {
-        parser.trim();
-    }
-
-    /**
-     * Reads on after the parser was resumed.
-     *
-     * @param decoder context of a decoder put before this handler meanwhile, or null
-     */
-    void readDeferred(ChannelHandlerContext decoder) {
-        byte[] bytes = takeDeferred();
-        if (bytes.length == 0) {
-            return;
+    protected void setStopped(boolean stopped) {
+        if (stopped) {
+            parser.stop();
+        } else {
+            parser.resume();
         }
-        ByteBuf again = Unpooled.wrappedBuffer(bytes);
-        try {
-            if (decoder == null) {
-                channelRead(null, again);
-            } else {
-                ((ChannelInboundHandlerAdapter) decoder.handler()).channelRead(decoder, again);
-            }
-        } catch (Exception e) {
-            exceptionCaught(null, e);
-        }
-        route.lane.endBurst();
     }
 
     @Override
-    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+    protected void trim() {
+        parser.trim();
+    }
+
+    /** The route's parser copies every message that its window cuts. */
+    @Override
+    protected int window() {
+        return 16 * WINDOW;
+    }
+
+    @Override
+    protected long partialBytes() {
+        return parser.bufferedBytes();
+    }
+
+    /** Passes the input that waits through a decoder that was put before this handler meanwhile. */
+    void decodeDeferred(ChannelHandlerContext decoder) {
+        try {
+            ((ChannelInboundHandlerAdapter) decoder.handler()).channelRead(decoder, takeDeferred());
+        } catch (Exception e) {
+            exceptionCaught(decoder, e);
+        }
+    }
+
+    @Override
+    protected void report(Throwable cause) {
         LOG.debug("rid:{} - route failed: {}", route.id, cause.toString());
-        boolean decoding = cause instanceof DecoderException;
-        if (decoding) {
+        if (cause instanceof DecoderException) {
             LOG.warn("{} - rid:{} - {}", route.host(), route.id, cause.getMessage());
         }
-        route.lost(decoding ? ClosedReason.TLS_HANDSHAKE_FAILURE : ClosedReason.READ_ERROR);
-        var _ = route.channel().close();
     }
 }

@@ -1,6 +1,5 @@
 package io.penstock.broker.cluster;
 
-import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.compression.SnappyFrameDecoder;
 import io.netty.handler.ssl.SslHandler;
@@ -8,6 +7,7 @@ import io.netty.util.concurrent.ScheduledFuture;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.auth.Secrets;
+import io.penstock.broker.internal.ReadPause;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.CompressionMode;
 import io.penstock.broker.route.ForeignServer;
@@ -24,6 +24,7 @@ import io.penstock.broker.routing.Interest;
 import io.penstock.broker.routing.Origin;
 import io.penstock.broker.routing.Router;
 import io.penstock.broker.transport.ErrorText;
+import io.penstock.broker.transport.Lane;
 import io.penstock.protocol.ParseFailure;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -83,6 +84,7 @@ final class RouteSession implements RouteSink {
     private volatile Stage stage = Stage.GREETING;
 
     private ScheduledFuture<?> timer;
+    private ReadPause judging;
     private RouteConnect connect;
     private boolean told;
     private String refusal;
@@ -153,7 +155,7 @@ final class RouteSession implements RouteSink {
             route.send(said.line());
             if (tls != null) {
                 // INFO goes in the clear, so it must be past the place where TLS will stand.
-                route.lane.flush();
+                route.flush();
                 encrypt(tls.accepting());
             }
         }
@@ -248,7 +250,7 @@ final class RouteSession implements RouteSink {
         route.send(connect.line(options().tls() != null));
         route.send(said.withIndex(dial.slot()).line());
         route.send(PING);
-        route.lane.flush();
+        route.flush();
     }
 
     @Override
@@ -300,7 +302,7 @@ final class RouteSession implements RouteSink {
     /** The dialling side has said everything; nothing more is read until it is let in. */
     private void judge() {
         stage = Stage.JUDGED;
-        parser.stop();
+        judging = route.pauseInput();
         if (!options().asksForPassword()) {
             place();
             return;
@@ -347,7 +349,7 @@ final class RouteSession implements RouteSink {
             route.keepAlive().answered();
         } else if (dial != null && stage == Stage.GREETING && route.remote() != null) {
             stage = Stage.JUDGED;
-            parser.stop();
+            judging = route.pauseInput();
             place();
         }
     }
@@ -363,27 +365,31 @@ final class RouteSession implements RouteSink {
         if (stage != Stage.JUDGED) {
             return;
         }
+        if (!route.channel().isActive()) {
+            route.close(ClosedReason.CLIENT_CLOSED, null);
+            return;
+        }
         timer.cancel(false);
         if (dial == null) {
             route.send(PONG);
         }
         // Everything in the clear, and PONG before any interest.
-        route.lane.flush();
+        route.flush();
         compression = said.compression().with(route.remote().compression());
-        ChannelHandlerContext decoder = null;
+
         if (compression != CompressionMode.OFF) {
             ChannelPipeline pipeline = route.channel().pipeline();
             pipeline.addBefore("route", "decompress", new SnappyFrameDecoder(true));
             pipeline.addBefore("route", "compress", new FrameEncoder(this::compression));
-            decoder = pipeline.context("decompress");
+            route.inBurst(() -> pipeline.get(RouteInput.class).decodeDeferred(pipeline.context("decompress")));
         }
+        route.bindMemory(context.node().memory().routes());
         stage = Stage.OPEN;
         parser.open();
         route.startKeepAlive();
         route.feed.begin();
         finish(RouteDial.Outcome.OPENED, null);
-        parser.resume();
-        route.input().readDeferred(decoder);
+        judging.resume();
         // A reload during the greeting told open routes alone.
         if (!said.equals(mesh.info())) {
             sendWhenOpen(mesh.info().line());
@@ -435,6 +441,7 @@ final class RouteSession implements RouteSink {
         if (route.trace != null) {
             route.trace.heardInterest(account, pattern, queue, weight);
         }
+        route.lane.spend(Lane.WORK_BETWEEN_CHECKS);
         String name = account == null ? route.slots().account(route.slot()) : WireName.decode(account);
         route.interest.set(new Interest(name, pattern, queue), weight);
     }

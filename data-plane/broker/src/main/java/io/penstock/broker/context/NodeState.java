@@ -1,6 +1,7 @@
 package io.penstock.broker.context;
 
 import io.penstock.broker.ServerIdentity;
+import io.penstock.broker.memory.NodeMemory;
 import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.route.NodeDescription;
 import java.net.InetSocketAddress;
@@ -9,6 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 /** The options, identity and addresses of this node as they are now. Safe for use from any thread. */
 public final class NodeState {
     private final AtomicLong ids = new AtomicLong();
+
+    private final NodeMemory memory;
 
     private volatile BrokerOptions options;
     private volatile ServerIdentity identity;
@@ -21,6 +24,11 @@ public final class NodeState {
     public NodeState(BrokerOptions options, ServerIdentity identity) {
         this.options = options;
         this.identity = identity;
+        this.memory = new NodeMemory(options, System::nanoTime);
+    }
+
+    public NodeMemory memory() {
+        return memory;
     }
 
     public BrokerOptions options() {
@@ -29,6 +37,7 @@ public final class NodeState {
 
     public void setOptions(BrokerOptions changed) {
         options = changed;
+        memory.reload(changed);
     }
 
     public ServerIdentity identity() {

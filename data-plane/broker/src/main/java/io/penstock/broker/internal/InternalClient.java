@@ -1,6 +1,7 @@
 package io.penstock.broker.internal;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 
 /**
  * A client inside the server, bound to one account: how JetStream and the system services take part in routing.
@@ -53,6 +54,12 @@ public interface InternalClient {
         byte[] payloadBytes = new byte[payload.remaining()];
         payload.get(payload.position(), payloadBytes);
         return deliver(route, subject, reply, headerBytes, payloadBytes);
+    }
+
+    /** Tells the sender of a request that nobody took it, if its connection has asked for such notices. */
+    default void noResponders(String subject, String reply) {
+        String status = "NATS/1.0 503\r\nNats-Subject: " + subject + "\r\n\r\n";
+        publish(reply, null, status.getBytes(StandardCharsets.ISO_8859_1), new byte[0]);
     }
 
     /** Publishes an event about this account in the system account, on {@code $SYS.ACCOUNT.<account>.<suffix>}. */

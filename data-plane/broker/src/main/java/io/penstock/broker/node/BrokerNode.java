@@ -25,6 +25,7 @@ import io.penstock.broker.cluster.Mesh;
 import io.penstock.broker.cluster.NoCluster;
 import io.penstock.broker.context.EventListeners;
 import io.penstock.broker.context.NodeState;
+import io.penstock.broker.memory.MemoryStats;
 import io.penstock.broker.metering.TrafficStats;
 import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.options.WebSocketOptions;
@@ -84,7 +85,7 @@ final class BrokerNode implements Broker {
     BrokerNode(BrokerOptions options, ServerIdentity identity) {
         node = new NodeState(options, identity);
         vertx = EventLoops.vertx(options);
-        lanes = EventLoops.lanes(vertx, options);
+        lanes = EventLoops.lanes(vertx, options, node.memory());
         EventLoop timer = lanes.loops().getFirst().loop;
         Routers routers = new Routers(lanes, identity.name());
         JetStreamListeners jetStream = new JetStreamListeners();
@@ -246,6 +247,7 @@ final class BrokerNode implements Broker {
                 })
                 .compose(ignored -> stopMesh(System.nanoTime()))
                 .compose(ignored -> vertx.close())
+                .onComplete(ignored -> lanes.close())
                 .toCompletionStage();
     }
 
@@ -336,6 +338,11 @@ final class BrokerNode implements Broker {
                 accounts.size(),
                 active,
                 mesh == null ? RouteTotals.NONE : mesh.totals());
+    }
+
+    @Override
+    public MemoryStats memory() {
+        return node.memory().stats();
     }
 
     @Override

@@ -91,7 +91,7 @@ public final class BrokerOptions {
         return values.maxPendingMemory;
     }
 
-    /** Heap bytes of all subscriptions, reply entries and routing caches; default an eighth of the heap. */
+    /** Heap bytes of all connections, subscriptions and reply entries; default an eighth of the heap. */
     public long maxSubscriptionMemory() {
         return values.maxSubscriptionMemory;
     }

@@ -98,6 +98,11 @@ public final class RouteParser {
         }
     }
 
+    /** Bytes of the buffer for an operation that came in pieces. */
+    public int bufferedBytes() {
+        return held.length;
+    }
+
     private int direct(byte[] bytes, int position, int to) {
         int lineEnd = scan(bytes, position, to);
         if (lineEnd < 0) {

@@ -1,11 +1,11 @@
 package io.penstock.broker.routing;
 
+import io.penstock.broker.memory.MemoryShare;
 import io.penstock.broker.metering.TrafficMeter;
-import io.penstock.protocol.SubjectCache;
 
 /** What one lane keeps for one account. Written by the lane's thread alone; others read the counters and may lag. */
 public final class AccountLane {
-    final SubjectCache<DeliveryPlan> plans = new SubjectCache<>();
+    final PlanCache plans;
     public final TrafficMeter metered = new TrafficMeter();
     public long inMessages;
     public long inBytes;
@@ -14,4 +14,8 @@ public final class AccountLane {
     long lookups;
     long misses;
     long fanoutMax;
+
+    AccountLane(MemoryShare planMemory) {
+        this.plans = new PlanCache(planMemory);
+    }
 }

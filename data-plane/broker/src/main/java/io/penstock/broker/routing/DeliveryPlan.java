@@ -31,6 +31,32 @@ final class DeliveryPlan {
         this.nodes = nodes;
     }
 
+    /** The subscriptions and servers that it names. */
+    int receivers() {
+        int count = plain.length + nodes.length;
+        for (Group group : groups) {
+            count += 1 + group.here.length;
+        }
+        return count;
+    }
+
+    /** Heap bytes of the subjects that it has rewritten, and of the names of its queue groups. */
+    long rewrittenBytes() {
+        long bytes = rewrittenBytes(plain);
+        for (Group group : groups) {
+            bytes += group.name.length + rewrittenBytes(group.here);
+        }
+        return bytes;
+    }
+
+    private static long rewrittenBytes(Hop[] hops) {
+        long bytes = 0;
+        for (Hop hop : hops) {
+            bytes += hop.subject() == null ? 0 : 48 + hop.subject().length();
+        }
+        return bytes;
+    }
+
     /**
      * One delivery.
      *

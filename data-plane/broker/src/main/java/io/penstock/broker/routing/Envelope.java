@@ -4,6 +4,7 @@ import io.penstock.broker.Account;
 import io.penstock.broker.Connection;
 import io.penstock.broker.RoutedMessage;
 import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.broker.internal.ReadPause;
 import io.penstock.broker.transport.Content;
 import io.penstock.broker.transport.Slice;
 import io.penstock.broker.transport.SocketConnection;
@@ -16,6 +17,8 @@ import java.util.Objects;
  * forwarding and reuses it; owned by the lane's thread.
  */
 public final class Envelope implements RoutedMessage {
+    private static final byte[] NO_RESPONDERS = "NATS/1.0 503\r\nNats-Subject: ".getBytes(StandardCharsets.US_ASCII);
+
     private final Router router;
     private final Slice subject = new Slice();
     private final Slice reply = new Slice();
@@ -162,6 +165,13 @@ public final class Envelope implements RoutedMessage {
         return subjectHash;
     }
 
+    /** Whether it is a server's notice that nobody took a request. Known by its header, so that it crosses routes. */
+    boolean isNoResponders() {
+        return content.payloadLength() == 0
+                && content.headers().startsWith(NO_RESPONDERS)
+                && !(source instanceof Origin.Client);
+    }
+
     boolean isForwarded() {
         return forwarded;
     }
@@ -239,6 +249,12 @@ public final class Envelope implements RoutedMessage {
 
     private Origin.Internal asInternal(Origin.Remote remote) {
         return new Origin.Internal(remote.server().kind(), account.name());
+    }
+
+    @Override
+    public ReadPause pausePublisher() {
+        SocketConnection publisher = publisherSocket();
+        return publisher == null ? ReadPause.NONE : publisher.pauseInputFor(ReadPause.LONGEST.toNanos());
     }
 
     @Override

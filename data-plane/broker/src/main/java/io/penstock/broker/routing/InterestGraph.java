@@ -6,8 +6,8 @@ import io.penstock.broker.InterestStats;
 import io.penstock.broker.SubjectRewrite;
 import io.penstock.broker.Subscription;
 import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.memory.AccountMemory;
 import io.penstock.broker.transport.Lane;
-import io.penstock.broker.transport.Slice;
 import io.penstock.protocol.SubjectTree;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -21,8 +21,17 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** The subscriptions of one account, and the delivery plans that each lane has derived from them. Any thread. */
 public final class InterestGraph {
+    /** What a miss of the cache counts as against the turn, in deliveries. */
+    private static final int MISS_WORK = 8;
+
+    /** Heap bytes of a subscription with its map entries, and of a node of the tree. */
+    private static final int SUBSCRIPTION_BYTES = 320;
+
+    private static final int TOKEN_BYTES = 120;
+
     private final SubjectTree<SubscriptionEntry> tree = new SubjectTree<>(SubscriptionEntry[]::new);
     private final String account;
+    private final AccountMemory memory;
     private final AccountLane[] lanes;
     private final InterestWatches watches = new InterestWatches(tree);
     private final List<InterestListener> listeners = new CopyOnWriteArrayList<>();
@@ -42,7 +51,8 @@ public final class InterestGraph {
     private volatile int clientSubscriptions;
 
     /** @param announcer null on a node that stands alone */
-    public InterestGraph(String account, int lanes, InterestAnnouncer announcer) {
+    public InterestGraph(String account, AccountMemory memory, int lanes, InterestAnnouncer announcer) {
+        this.memory = memory;
         this.account = account;
         this.lanes = new AccountLane[lanes];
         this.announcer = announcer;
@@ -52,7 +62,7 @@ public final class InterestGraph {
     public AccountLane lane(Lane lane) {
         AccountLane state = lanes[lane.index];
         if (state == null) {
-            state = new AccountLane();
+            state = new AccountLane(memory.plans());
             lanes[lane.index] = state;
         }
         return state;
@@ -71,11 +81,13 @@ public final class InterestGraph {
     /** The plan for a message's subject; on the lane's thread. */
     DeliveryPlan plan(Lane lane, Envelope message) {
         AccountLane state = lane(lane);
-        Slice subject = message.subjectSlice();
         state.lookups++;
-        DeliveryPlan plan =
-                state.plans.get(tree, subject.bytes(), subject.offset(), subject.length(), message.subjectHash());
-        return plan != null ? plan : makePlan(state, message);
+        DeliveryPlan plan = state.plans.get(tree, message.subjectSlice(), message.subjectHash());
+        if (plan == null) {
+            plan = makePlan(state, message);
+            lane.spend(MISS_WORK + plan.receivers());
+        }
+        return plan;
     }
 
     private DeliveryPlan makePlan(AccountLane state, Envelope message) {
@@ -87,9 +99,19 @@ public final class InterestGraph {
         long stamp = tree.stamp(subjectClass);
         DeliveryPlan plan =
                 DeliveryPlan.of(message.account(), tree.match(bytes, offset, length), bytes, offset, length);
-        state.plans.put(bytes, offset, length, message.subjectHash(), subjectClass, stamp, plan);
+        state.plans.put(message.subjectSlice(), message.subjectHash(), subjectClass, stamp, plan);
         state.fanoutMax = Math.max(state.fanoutMax, plan.plain.length + plan.groups.length + plan.nodes.length);
         return plan;
+    }
+
+    /**
+     * The heap bytes of a subscription that shares no node of the tree. Other servers cannot refuse announced interest, so
+     * their copies are charged here, which keeps the sum on each server within one budget.
+     */
+    public long cost(String pattern, String queue, String sid) {
+        long tokens = 1 + pattern.chars().filter(c -> c == '.').count();
+        long text = pattern.length() + sid.length() + (queue == null ? 0 : TOKEN_BYTES + queue.length());
+        return (SUBSCRIPTION_BYTES + TOKEN_BYTES * tokens + 2 * text) * (announcer == null ? 1 : announcer.servers());
     }
 
     public void add(SubscriptionEntry sub) {
@@ -124,6 +146,9 @@ public final class InterestGraph {
             }
         }
         afterChange(sub, false);
+        if (sub.isShadow()) {
+            sub.original().account().memory().subscriptions().release(sub.cost());
+        }
         List<SubscriptionEntry> orphans = shadows.remove(sub);
         if (orphans != null) {
             orphans.forEach(SubscriptionEntry::remove);
@@ -146,6 +171,9 @@ public final class InterestGraph {
     public SubscriptionEntry addShadow(
             SubscriptionEntry of, RoutingAccount exporter, String pattern, SubjectRewrite rewrite) {
         SubscriptionEntry shadow = new SubscriptionEntry(exporter, pattern, of, rewrite);
+        // The importer made the subscription, so the importer pays for its shadow.
+        shadow.setCost(cost(pattern, of.queue(), ""));
+        of.original().account().memory().subscriptions().charge(shadow.cost());
         shadows.compute(of, (key, before) -> {
             List<SubscriptionEntry> all = before == null ? new ArrayList<>() : new ArrayList<>(before);
             all.removeIf(SubscriptionEntry::isRemoved);
@@ -177,8 +205,9 @@ public final class InterestGraph {
         return interest;
     }
 
-    /** Has all interest announced again, after the account was removed. */
-    public void announceAll() {
+    /** Drops the cached plans and has all interest announced again, after the account was removed. */
+    public void close() {
+        laneStates().forEach(state -> state.plans.clear());
         if (announcer != null) {
             List.copyOf(interest.all()).forEach(announcer::interestChanged);
         }

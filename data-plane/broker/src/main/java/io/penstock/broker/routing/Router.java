@@ -13,6 +13,9 @@ public final class Router {
     /** How often a message may be forwarded from account to account. */
     private static final int MAX_DEPTH = 16;
 
+    /** What a handler counts as against the turn, in deliveries. */
+    private static final int HANDLER_WORK = 16;
+
     private final Lane lane;
     private final QueueRelay relay;
     private final Envelope[] envelopes = new Envelope[MAX_DEPTH];
@@ -48,6 +51,7 @@ public final class Router {
                     message.account().name());
             return 0;
         }
+        lane.spend(1);
         return deliverAll(message, message.account().graph().plan(lane, message));
     }
 
@@ -138,6 +142,9 @@ public final class Router {
         if (!receiver.echoes() && receiver == message.connection() && !message.isForwarded()) {
             return 0;
         }
+        if (message.isNoResponders() && !receiver.request().noResponders()) {
+            return 0;
+        }
         // What the server delivers on an inbox shows the subject it was stored under, through an import too.
         Slice shown = message.shownSlice();
         if (shown.isEmpty()) {
@@ -169,6 +176,7 @@ public final class Router {
                 || hop.sub().claim(false) == Claim.REFUSED) {
             return 0;
         }
+        lane.spend(HANDLER_WORK);
         if (hop.subject() == null) {
             return call(hop.sub(), target, message);
         }

@@ -45,6 +45,9 @@ public final class SubscriptionEntry implements Subscription {
     @SuppressWarnings("UnusedVariable") // through REMOVED
     private volatile boolean removed;
 
+    /** Heap bytes that were charged for it; set before it is in a graph. */
+    private long cost;
+
     /** Members of the queue group on the other node. */
     private volatile int weight;
 
@@ -84,6 +87,14 @@ public final class SubscriptionEntry implements Subscription {
 
     public SubscriptionTarget target() {
         return target;
+    }
+
+    public long cost() {
+        return cost;
+    }
+
+    public void setCost(long bytes) {
+        cost = bytes;
     }
 
     SubjectRewrite rewrite() {

@@ -5,6 +5,7 @@ import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -17,6 +18,9 @@ import java.util.function.LongSupplier;
 final class PullReplies implements AutoCloseable {
     /** Most inboxes that are watched for one exporting account. */
     static final int MAX_INBOXES = 10_000;
+
+    /** Heap bytes of a watched inbox with its subscription. */
+    private static final int INBOX_BYTES = 1024;
 
     private static final String PULL = "CONSUMER.MSG.NEXT.";
 
@@ -49,7 +53,7 @@ final class PullReplies implements AutoCloseable {
         if (known != null) {
             return known.open(opening);
         }
-        if (inboxes.size() >= MAX_INBOXES) {
+        if (inboxes.size() >= MAX_INBOXES || !requester.memory().subscriptions().tryCharge(INBOX_BYTES)) {
             return null;
         }
         Watched made = new Watched(inbox);
@@ -78,6 +82,7 @@ final class PullReplies implements AutoCloseable {
         private final ReplyRoutes routes;
         private InternalSubscription watch;
         private boolean closed;
+        private final AtomicBoolean charged = new AtomicBoolean(true);
 
         Watched(Inbox inbox) {
             this.inbox = inbox;
@@ -124,6 +129,9 @@ final class PullReplies implements AutoCloseable {
                 watch = null;
             }
             inboxes.remove(inbox, this);
+            if (charged.getAndSet(false)) {
+                inbox.requester().memory().subscriptions().release(INBOX_BYTES);
+            }
             routes.close();
             if (ended != null) {
                 ended.close();

@@ -24,6 +24,12 @@ final class ReplyRoutes implements MessageTarget, AutoCloseable {
 
     private static final char[] ALPHABET =
             "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789".toCharArray();
+
+    /** Heap bytes of a route with its token and map entry, and of a measurement with its description of the requester. */
+    private static final int ROUTE_BYTES = 192;
+
+    private static final int MEASUREMENT_BYTES = 2048;
+
     private static final int PREFIX_LENGTH = 6;
     private static final int TOKEN_LENGTH = 11;
 
@@ -56,6 +62,17 @@ final class ReplyRoutes implements MessageTarget, AutoCloseable {
             this.deadline = now + thresholdNanos;
             this.latency = latency;
             this.measurement = measurement;
+        }
+
+        long cost() {
+            long bytes = ROUTE_BYTES + reply.length();
+            if (measurement != null) {
+                bytes += MEASUREMENT_BYTES
+                        + measurement.headers().values().stream()
+                                .mapToLong(String::length)
+                                .sum();
+            }
+            return bytes;
         }
     }
 
@@ -92,7 +109,7 @@ final class ReplyRoutes implements MessageTarget, AutoCloseable {
      * A reply subject in the exporting account that leads to {@code reply} in the requester's.
      *
      * @param measurement what the answer ends, or null
-     * @return null when too many wait for an answer
+     * @return null when too many wait for an answer, or the requester is refused the memory
      */
     String open(
             Account requester,
@@ -112,6 +129,9 @@ final class ReplyRoutes implements MessageTarget, AutoCloseable {
                 nanoTime.getAsLong(),
                 latency,
                 measurement);
+        if (!requester.memory().subscriptions().tryCharge(route.cost())) {
+            return null;
+        }
         String token = token(TOKEN_LENGTH);
         open.put(token, route);
         count.incrementAndGet();
@@ -147,6 +167,7 @@ final class ReplyRoutes implements MessageTarget, AutoCloseable {
         Route route = open.remove(token);
         if (route != null) {
             count.decrementAndGet();
+            route.requester.memory().subscriptions().release(route.cost());
         }
         return route;
     }

@@ -16,6 +16,8 @@ import java.util.concurrent.TimeUnit;
  *   up to max            publishers are stalled 2 ms a burst, at max 5 ms
  *   above max            the receiver is a slow consumer and is closed
  * </pre>
+ *
+ * <p>Above 1 MiB publishers are also stalled while the receiver's account holds most of a crowded node's output.
  */
 public final class Backpressure {
     /** Small enough for the processor's caches, large enough to keep a socket busy. */
@@ -80,8 +82,9 @@ public final class Backpressure {
         if (publisher == null || publisher == connection || publisher.lane != from) {
             return true;
         }
-        if (late) {
-            publisher.backpressure.stall(pending >= maxPending ? LONG_STALL_NANOS : STALL_NANOS);
+        boolean crowded = !dropsWhenLate && connection.outbound.share().isUnderPressure();
+        if (late || crowded) {
+            publisher.backpressure.stall(crowded || pending >= maxPending ? LONG_STALL_NANOS : STALL_NANOS);
         } else if (!lagging) {
             publisher.backpressure.waitFor(this);
         }

@@ -6,17 +6,17 @@ import io.netty.channel.WriteBufferWaterMark;
 
 /** The sizes of reads and of the output that a channel holds. */
 public final class ChannelSettings {
-    private static final WriteBufferWaterMark WATERMARK = new WriteBufferWaterMark(256 * 1024, 1024 * 1024);
 
-    /** More would only let what was read grow cold before it is written. */
-    private static final int READS_PER_BURST = 4;
+    /** What the channel holds cannot be dropped for a slow consumer, and the kernel's buffer keeps the socket busy. */
+    private static final WriteBufferWaterMark WATERMARK = new WriteBufferWaterMark(128 * 1024, 256 * 1024);
 
     private ChannelSettings() {}
 
-    public static void apply(Channel channel) {
-        channel.config().setWriteBufferWaterMark(WATERMARK);
+    public static void apply(Channel channel, LoopLane lane) {
         channel.config()
-                .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(512, 2048, Lane.LARGE_BLOCK)
-                        .maxMessagesPerRead(READS_PER_BURST));
+                .setAllocator(lane.allocator())
+                .setWriteBufferWaterMark(WATERMARK)
+                .setRecvByteBufAllocator(
+                        new AdaptiveRecvByteBufAllocator(512, 2048, ReadBuffer.CAPACITY).maxMessagesPerRead(1));
     }
 }

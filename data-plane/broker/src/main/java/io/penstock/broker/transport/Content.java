@@ -1,6 +1,9 @@
 package io.penstock.broker.transport;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.nio.ByteBuffer;
+import java.util.function.IntFunction;
 
 /** The headers and payload of a message while it is routed. It is reused, and owned by the lane's thread. */
 public final class Content {
@@ -10,7 +13,17 @@ public final class Content {
     /** Reply, sizes, headers and payload as they came in, when they can be sent on unchanged; else empty. */
     private final Slice tail = new Slice();
 
-    private ByteBuf sharedTail;
+    /** Where the payload is when it was not copied to an array, else null. */
+    private ByteBuf source;
+
+    /** What is added to an offset of the slices to get an index of {@link #source}. */
+    private int base;
+
+    /** The socket's buffer when that is the source and receivers may keep slices of it, else null. */
+    private ReadBuffer input;
+
+    /** A copy of the tail for all receivers of a large message, or null. */
+    private SharedBuffer sharedTail;
 
     /**
      * Describes a message that a parser found in one array.
@@ -23,6 +36,36 @@ public final class Content {
         tail.set(bytes, tailOffset, tailOffset < 0 ? 0 : offset + length + 2 - tailOffset);
     }
 
+    /** Notes that the payload of the parsed message is still in the loop's read buffer and not in the array. */
+    public void leaveIn(ReadBuffer buffer) {
+        source = buffer.bytes();
+        base = buffer.base();
+        input = source.isDirect() ? buffer : null;
+    }
+
+    /** Describes the remaining bytes of two buffers. */
+    public void set(ByteBuffer headerBytes, ByteBuffer payloadBytes) {
+        dropTail();
+        if (headerBytes.hasArray()) {
+            headers.set(
+                    headerBytes.array(), headerBytes.arrayOffset() + headerBytes.position(), headerBytes.remaining());
+        } else {
+            byte[] copy = new byte[headerBytes.remaining()];
+            headerBytes.get(headerBytes.position(), copy);
+            headers.set(copy);
+        }
+        if (payloadBytes.hasArray()) {
+            payload.set(
+                    payloadBytes.array(),
+                    payloadBytes.arrayOffset() + payloadBytes.position(),
+                    payloadBytes.remaining());
+        } else {
+            source = Unpooled.wrappedBuffer(payloadBytes);
+            base = source.readerIndex();
+            payload.set(payload.bytes(), 0, payloadBytes.remaining());
+        }
+    }
+
     public void set(byte[] headerBytes, byte[] payloadBytes) {
         setHeaders(headerBytes);
         payload.set(payloadBytes);
@@ -32,6 +75,9 @@ public final class Content {
         headers.set(other.headers);
         payload.set(other.payload);
         tail.set(other.tail);
+        source = other.source;
+        base = other.base;
+        input = other.input;
     }
 
     public void setHeaders(byte[] headerBytes) {
@@ -62,7 +108,11 @@ public final class Content {
     }
 
     public void copyPayload(byte[] target, int at) {
-        payload.copyTo(target, at);
+        if (source == null) {
+            payload.copyTo(target, at);
+        } else {
+            source.getBytes(base + payload.offset(), target, at, payload.length());
+        }
     }
 
     /** What follows the head that an encoder wrote. */
@@ -86,9 +136,12 @@ public final class Content {
 
     int copyTo(byte[] out, int at, Form form) {
         if (form == Form.TAIL) {
+            assert source == null : "short messages are always in an array";
             return tail.copyTo(out, at);
         }
-        int p = payload.copyTo(out, form == Form.WITH_HEADERS ? headers.copyTo(out, at) : at);
+        int start = form == Form.WITH_HEADERS ? headers.copyTo(out, at) : at;
+        copyPayload(out, start);
+        int p = start + payload.length();
         out[p] = '\r';
         out[p + 1] = '\n';
         return p + 2;
@@ -96,30 +149,52 @@ public final class Content {
 
     void copyTo(ByteBuf target, Form form) {
         if (form == Form.TAIL) {
-            tail.copyTo(target);
+            copy(tail, target);
             return;
         }
         if (form == Form.WITH_HEADERS) {
             headers.copyTo(target);
         }
-        payload.copyTo(target);
-        target.writeByte('\r').writeByte('\n');
+        copy(payload, target);
+        target.writeShort('\r' << 8 | '\n');
     }
 
-    /** The tail as one buffer, shared by all receivers of a large message. */
-    ByteBuf sharedTail() {
-        if (sharedTail == null) {
-            sharedTail = Lane.allocator().directBuffer(tail.length());
-            tail.copyTo(sharedTail);
+    private void copy(Slice part, ByteBuf target) {
+        if (source == null) {
+            part.copyTo(target);
+        } else {
+            target.writeBytes(source, base + part.offset(), part.length());
         }
-        return sharedTail;
+    }
+
+    boolean isInReadBuffer() {
+        return input != null;
+    }
+
+    /** Adds the tail as a slice of the buffer that the socket was read into. */
+    void lendTail(Transfer transfer) {
+        transfer.addSlice(input.shared(), base + tail.offset(), tail.length());
+    }
+
+    /** Adds the tail as a slice of one copy that all receivers share. */
+    void shareTail(Transfer transfer, IntFunction<ByteBuf> allocator) {
+        if (sharedTail == null) {
+            ByteBuf copy = allocator.apply(tail.length());
+            copy(tail, copy);
+            sharedTail = new SharedBuffer(copy);
+        }
+        transfer.addSlice(sharedTail, 0, tail.length());
     }
 
     /** Ends the routing of the message. */
     public void release() {
         if (sharedTail != null) {
-            sharedTail.release();
+            sharedTail.close();
             sharedTail = null;
+        }
+        if (source != null) {
+            source = null;
+            input = null;
         }
     }
 }

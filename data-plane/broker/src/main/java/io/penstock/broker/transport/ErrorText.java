@@ -3,6 +3,7 @@ package io.penstock.broker.transport;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.protocol.Subjects;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
 
 /** Texts of {@code -ERR}, as clients know them. */
 public final class ErrorText {
@@ -14,6 +15,7 @@ public final class ErrorText {
     public static final String SUBSCRIPTIONS = "maximum subscriptions exceeded";
     public static final String AUTHENTICATION_TIMEOUT = "Authentication Timeout";
     public static final String AUTHORIZATION = "Authorization Violation";
+    public static final String SLOW_CONSUMER = "Slow Consumer";
     public static final String STALE = "Stale Connection";
     public static final String TLS_REQUIRED = "Secure Connection - TLS Required";
     public static final String CLIENT_PROTOCOL = "invalid client protocol";
@@ -25,7 +27,23 @@ public final class ErrorText {
     public static final String ROUTE_PORT = "attempted to connect to route port";
     public static final String DUPLICATE_ROUTE = "duplicate route";
 
+    public static final String SUBSCRIPTION_MEMORY =
+            SUBSCRIPTIONS + ": the account holds most of the memory for subscriptions on this node";
+
+    /** Client libraries that close for good after an error that they do not know. */
+    private static final Set<String> STRICT_LANGUAGES = Set.of("go", "python3", "C");
+
     private ErrorText() {}
+
+    /**
+     * The error for a client that is cut off and may reconnect. Strict libraries get it as a permissions violation, which
+     * they report and survive.
+     *
+     * @param language from the client's CONNECT, or null
+     */
+    public static String cutOff(String text, String language) {
+        return language != null && STRICT_LANGUAGES.contains(language) ? "Permissions Violation: " + text : text;
+    }
 
     public static byte[] line(String text) {
         return ("-ERR '" + text + "'\r\n").getBytes(StandardCharsets.UTF_8);

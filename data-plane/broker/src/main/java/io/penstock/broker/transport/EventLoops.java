@@ -1,10 +1,13 @@
 package io.penstock.broker.transport;
 
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.SingleThreadEventExecutor;
+import io.penstock.broker.memory.NodeMemory;
 import io.penstock.broker.options.BrokerOptions;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
-import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.transport.Transport;
 import java.security.SecureRandom;
@@ -17,6 +20,9 @@ import java.util.concurrent.TimeUnit;
 /** Makes the event loops. */
 public final class EventLoops {
     private static final long SLOWEST_DEADLINE_CHECK_MILLIS = 500;
+
+    /** Lanes for threads beyond one JetStream loop for each processor. */
+    private static final int SPARE_LANES = 24;
 
     private EventLoops() {}
 
@@ -53,23 +59,25 @@ public final class EventLoops {
         return transport != null && transport.available();
     }
 
-    public static Lanes lanes(Vertx vertx, BrokerOptions options) {
+    public static Lanes lanes(Vertx vertx, BrokerOptions options, NodeMemory memory) {
         SecureRandom seeds = new SecureRandom();
+        ReserveAllocator allocator = new ReserveAllocator(
+                ByteBufAllocator.DEFAULT, UnpooledByteBufAllocator.DEFAULT, memory::allocationFailed);
         int count = count(options);
         List<LoopLane> loops = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            ContextInternal context = ((VertxInternal) vertx).createEventLoopContext();
-            loops.add(new LoopLane(i, seeds.nextLong(), context));
+            EventLoop loop = ((VertxInternal) vertx).createEventLoopContext().nettyEventLoop();
+            loops.add(new LoopLane(i, seeds.nextLong(), allocator, memory, loop));
         }
-        List<ThreadLane> foreign = new ArrayList<>();
-        for (int i = 0; i < Lanes.FOREIGN; i++) {
-            foreign.add(new ThreadLane(count + i, seeds.nextLong(), loops.getFirst().loop));
+        List<ThreadLane> others = new ArrayList<>();
+        for (int i = 0; i < Runtime.getRuntime().availableProcessors() + SPARE_LANES; i++) {
+            others.add(new ThreadLane(count + i, seeds.nextLong(), allocator, memory, loops.get(i % count).loop));
         }
-        Lanes lanes = new Lanes(loops, foreign);
         for (LoopLane lane : loops) {
-            lane.loop.execute(() -> lanes.bind(lane));
+            // Starts the loop's thread before the first connection needs it.
+            lane.loop.execute(() -> {});
         }
-        return lanes;
+        return new Lanes(loops, others, allocator);
     }
 
     public static Map<String, Long> queueLengths(Lanes lanes) {
@@ -88,5 +96,9 @@ public final class EventLoops {
             var _ = lane.loop.scheduleAtFixedRate(
                     () -> lane.checkDeadlines(System.nanoTime()), every, every, TimeUnit.MILLISECONDS);
         }
+        var _ = lanes.loops()
+                .getFirst()
+                .loop
+                .scheduleAtFixedRate(lanes.allocator()::refill, every, every, TimeUnit.MILLISECONDS);
     }
 }

@@ -1,107 +1,302 @@
 package io.penstock.broker.transport;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.util.ReferenceCountUtil;
 import io.penstock.broker.ClosedReason;
-import java.util.Arrays;
+import io.penstock.broker.internal.ReadPause;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.bouncycastle.util.encoders.DecoderException;
 
 /**
- * The end of a pipeline: copies what was read into the loop's array, has it parsed, and flushes all receivers when a
- * burst of reads ends. On the connection's loop.
+ * The end of a pipeline: has what was read parsed, and flushes all receivers when the connection's turn ends. Parsing can
+ * stop behind any operation; the rest is kept, and the socket is not read until it is parsed. On the connection's loop.
  */
 public abstract class InputHandler extends ChannelInboundHandlerAdapter {
-    private static final byte[] NONE = {};
 
-    private final SocketConnection wire;
+    /** Bytes that are copied for the parser at once; they stay in the processor's first cache. */
+    protected static final int WINDOW = 16 * 1024;
+
+    /** A socket that its peer has closed is read to the end at once. Beyond this much, turns no longer defer it. */
+    private static final int DEFERRED_BY_TURNS = 1024 * 1024;
+
+    /** A decoder in front of this handler that keeps its own input while parsing is stopped. */
+    public interface Decoder {
+        /** Bytes that it keeps. */
+        long backlog();
+
+        /** Passes them on until parsing stops again. */
+        void resume();
+    }
+
+    private final SocketConnection connection;
     private final LoopLane lane;
 
-    /** Input that came while the parser was stopped. */
-    private byte[] deferred = NONE;
+    /** Input that came while parsing was stopped, the first array from {@link #offset} on. */
+    private final ArrayDeque<byte[]> deferred = new ArrayDeque<>(1);
 
-    public InputHandler(SocketConnection wire) {
-        this.wire = wire;
-        this.lane = wire.lane;
+    private final List<Runnable> afterInput = new ArrayList<>(0);
+    private int offset;
+    private long deferredBytes;
+    private Decoder decoder;
+    private int pauses;
+    private boolean turnEnded;
+    private boolean pausedLately;
+
+    protected InputHandler(SocketConnection connection) {
+        this.connection = connection;
+        this.lane = connection.lane;
     }
 
     /**
      * Has bytes parsed.
      *
-     * @return where it ended: {@code to} unless the parser was stopped
+     * @return where it ended: before {@code to} when it was stopped, behind it when it took more from the read buffer
      */
-    public abstract int parse(byte[] bytes, int from, int to);
+    protected abstract int parse(byte[] bytes, int from, int to);
+
+    /** Makes the parser return after the current operation, or lets it go on. */
+    protected abstract void setStopped(boolean stopped);
 
     /** Gives back memory that a finished message left. */
-    public abstract void trim();
+    protected abstract void trim();
 
-    @Override
-    public void handlerAdded(ChannelHandlerContext context) {
-        wire.outbound.attach(context);
+    /** How many bytes to copy for the next call of {@link #parse}. */
+    protected int window() {
+        return WINDOW;
+    }
+
+    /** Bytes that the parser holds of an unfinished operation. */
+    protected abstract long partialBytes();
+
+    /** Bytes that it will hold when that operation is complete. */
+    protected long announcedBytes() {
+        return partialBytes();
+    }
+
+    public final void setDecoder(Decoder inFront) {
+        decoder = inFront;
     }
 
     @Override
-    public void channelRead(ChannelHandlerContext context, Object message) {
+    public void handlerAdded(ChannelHandlerContext context) {
+        // The end of the input must not close the socket while operations that came before it still wait.
+        context.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+        connection.attach(this, context);
+    }
+
+    @Override
+    public final void channelRead(ChannelHandlerContext context, Object message) {
         try {
-            if (message instanceof ByteBuf bytes && !wire.isClosing()) {
-                lane.beginBurst(wire);
-                wire.heard(lane.now);
-                read(bytes);
+            if (message instanceof ByteBuf bytes && !connection.isClosing()) {
+                lane.beginBurst(connection);
+                connection.heard(lane.now());
+                while (bytes.isReadable() && !connection.isClosing()) {
+                    read(bytes);
+                }
             }
+        } catch (RuntimeException e) {
+            failed(e);
         } finally {
             ReferenceCountUtil.release(message);
         }
     }
 
     private void read(ByteBuf bytes) {
-        byte[] input = lane.input;
-        while (bytes.isReadable() && !wire.isClosing()) {
-            int length = Math.min(bytes.readableBytes(), input.length);
-            bytes.readBytes(input, 0, length);
-            int parsed = deferred.length > 0 ? 0 : parse(input, 0, length);
-            if (parsed < length) {
-                defer(input, parsed, length);
+        ReadBuffer input = lane.readBuffer();
+        int length = input.open(bytes);
+        try {
+            int position = 0;
+            while (position < length && !isStopped() && deferred.isEmpty()) {
+                int to = Math.min(length, position + window());
+                input.load(position, to);
+                position = parse(input.array(), position, to);
             }
+            if (position < length && !connection.isClosing()) {
+                deferred.add(input.rest(position));
+                deferredBytes += length - position;
+            }
+        } finally {
+            input.close();
+        }
+        while (deferredBytes > DEFERRED_BY_TURNS && pauses == 0 && !connection.isClosing()) {
+            setStopped(false);
+            parseDeferred();
         }
     }
 
-    /** Keeps bytes behind those that wait already. */
-    public final void defer(byte[] bytes, int from, int to) {
-        int before = deferred.length;
-        deferred = Arrays.copyOf(deferred, before + to - from);
-        System.arraycopy(bytes, from, deferred, before, to - from);
+    /** Whether operations are not parsed at the moment. */
+    public final boolean isStopped() {
+        return pauses > 0 || turnEnded || connection.isClosing();
     }
 
-    public final boolean hasDeferred() {
-        return deferred.length > 0;
+    private void parseDeferred() {
+        byte[] first = deferred.peek();
+        int end = parse(first, offset, first.length);
+        if (connection.isClosing()) {
+            return;
+        }
+        deferredBytes -= end - offset;
+        offset = end;
+        if (end == first.length) {
+            deferred.poll();
+            offset = 0;
+        }
     }
 
-    /** What waited until now; empty when there is nothing to read on with. */
-    public final byte[] takeDeferred() {
-        byte[] bytes = deferred;
-        deferred = NONE;
-        return wire.isClosing() ? NONE : bytes;
+    /** Takes away the input that waits, for a decoder that was put in front of this handler meanwhile. */
+    protected final ByteBuf takeDeferred() {
+        ByteBuf all = Unpooled.wrappedBuffer(deferred.toArray(byte[][]::new)).skipBytes(offset);
+        discard();
+        return all;
     }
+
+    final void discard() {
+        deferred.clear();
+        offset = 0;
+        deferredBytes = 0;
+    }
+
+    // Stopping and going on.
+
+    /** Stops parsing behind the current operation, until the pause is resumed. */
+    final ReadPause pause() {
+        pauses++;
+        pausedLately = true;
+        stop();
+        AtomicBoolean resumed = new AtomicBoolean();
+        return () -> {
+            if (resumed.compareAndSet(false, true) && !lane.loop.isShuttingDown()) {
+                lane.loop.execute(() -> {
+                    pauses--;
+                    goOn();
+                });
+            }
+        };
+    }
+
+    /** Whether it was paused at any time since the last call. */
+    final boolean takePaused() {
+        boolean paused = pausedLately;
+        pausedLately = pauses > 0;
+        return paused;
+    }
+
+    final void endTurn() {
+        stop();
+        if (!turnEnded) {
+            turnEnded = true;
+            lane.queueReader(() -> {
+                turnEnded = false;
+                goOn();
+            });
+        }
+    }
+
+    private void stop() {
+        setStopped(true);
+        if (!connection.isClosing()) {
+            connection.holds().add(ReadHolds.PAUSED);
+        }
+    }
+
+    private void goOn() {
+        if (!isStopped()) {
+            setStopped(false);
+            connection.inBurst(this::parseBacklog);
+        }
+        if (isIdle()) {
+            connection.holds().remove(ReadHolds.PAUSED);
+            List<Runnable> due = List.copyOf(afterInput);
+            afterInput.clear();
+            due.forEach(Runnable::run);
+        }
+    }
+
+    private void parseBacklog() {
+        connection.heard(lane.now());
+        while (!deferred.isEmpty() && !isStopped()) {
+            parseDeferred();
+        }
+        if (decoder != null) {
+            decoder.resume();
+        }
+        settleMemory();
+    }
+
+    private boolean isIdle() {
+        return connection.isClosing() || (pauses == 0 && !turnEnded);
+    }
+
+    /** Runs a task when everything that was read so far is processed. */
+    public final void afterInput(Runnable task) {
+        if (isIdle()) {
+            task.run();
+        } else {
+            afterInput.add(task);
+        }
+    }
+
+    private void settleMemory() {
+        trim();
+        long waiting = deferredBytes + offset + (decoder == null ? 0 : decoder.backlog());
+        connection.inputMemory().update(waiting + partialBytes(), waiting + announcedBytes());
+    }
+
+    // Events of the channel.
 
     @Override
     public void channelReadComplete(ChannelHandlerContext context) {
-        trim();
+        settleMemory();
         lane.endBurst();
     }
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         if (context.channel().isWritable()) {
-            wire.outbound.flush();
+            connection.outbound.flush();
         }
     }
 
     @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        if (event instanceof ChannelInputShutdownEvent) {
+            afterInput(connection::inputEnded);
+        }
+        context.fireUserEventTriggered(event);
+    }
+
+    @Override
     public void channelInactive(ChannelHandlerContext context) {
-        wire.lost(ClosedReason.CLIENT_CLOSED);
+        connection.lost(ClosedReason.CLIENT_CLOSED);
         context.fireChannelInactive();
     }
 
     @Override
-    public abstract void exceptionCaught(ChannelHandlerContext context, Throwable cause);
+    public final void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        if (cause instanceof OutOfMemoryError || cause.getCause() instanceof OutOfMemoryError) {
+            connection.closeWithReason(ClosedReason.OUT_OF_MEMORY);
+            return;
+        }
+        report(cause);
+        connection.lost(
+                cause instanceof DecoderException ? ClosedReason.TLS_HANDSHAKE_FAILURE : ClosedReason.READ_ERROR);
+        var _ = connection.channel().close();
+    }
+
+    /** Logs why the socket failed. */
+    protected abstract void report(Throwable cause);
+
+    /** Ends the connection at once after a failure in parsing, which leaves no place to go on from. */
+    final void failed(Throwable cause) {
+        report(cause);
+        connection.abort(ClosedReason.READ_ERROR);
+    }
 }

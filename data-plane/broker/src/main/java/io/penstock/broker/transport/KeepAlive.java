@@ -63,14 +63,17 @@ public final class KeepAlive {
         long now = System.nanoTime();
         boolean fresh = measuredAt != 0 && now - measuredAt < ROUND_TRIP_STALE;
         boolean heard = now - connection.lastHeard() < interval;
+        // The PONG may be behind input that we chose not to read.
+        boolean paused = connection.input().takePaused();
         if (!(heard && fresh) && connection.isReadyForPing()) {
-            if (unanswered >= max) {
+            if (unanswered < max) {
+                unanswered++;
+                sentAt = now;
+                connection.send(PING);
+            } else if (!paused) {
                 connection.stale();
                 return;
             }
-            unanswered++;
-            sentAt = now;
-            connection.send(PING);
         }
         schedule(interval);
     }

@@ -1,20 +1,25 @@
 package io.penstock.broker.transport;
 
-import io.netty.util.concurrent.FastThreadLocal;
 import java.util.List;
-import java.util.function.ToIntFunction;
 
 /** All lanes of a broker, and the way from a thread to its lane. */
 public final class Lanes {
-    static final int FOREIGN = 4;
-
     private final List<LoopLane> loops;
-    private final List<ThreadLane> foreign;
-    private final FastThreadLocal<LoopLane> current = new FastThreadLocal<>();
 
-    Lanes(List<LoopLane> loops, List<ThreadLane> foreign) {
+    /** The first is shared by virtual threads, and by platform threads when all others are taken. */
+    private final List<ThreadLane> others;
+
+    /** The thread that each of {@link #others} was given to; guarded by this. */
+    private final Thread[] owners;
+
+    private final ReserveAllocator allocator;
+    private final ThreadLocal<Integer> indexes = ThreadLocal.withInitial(this::assign);
+
+    Lanes(List<LoopLane> loops, List<ThreadLane> others, ReserveAllocator allocator) {
         this.loops = List.copyOf(loops);
-        this.foreign = List.copyOf(foreign);
+        this.others = List.copyOf(others);
+        this.owners = new Thread[others.size()];
+        this.allocator = allocator;
     }
 
     public List<LoopLane> loops() {
@@ -22,40 +27,59 @@ public final class Lanes {
     }
 
     public int count() {
-        return loops.size() + foreign.size();
+        return loops.size() + others.size();
     }
 
-    /** Marks the calling thread as this loop's. */
-    void bind(LoopLane lane) {
-        current.set(lane);
+    ReserveAllocator allocator() {
+        return allocator;
     }
 
-    /** Does work on the calling thread's lane. One thread always gets the same lane, so its order is kept. */
-    public int on(ToIntFunction<Lane> work) {
-        LoopLane own = current.get();
-        if (own != null) {
-            return work.applyAsInt(own);
+    private synchronized int assign() {
+        for (LoopLane loop : loops) {
+            if (loop.isCurrent()) {
+                return loop.index;
+            }
         }
-        ThreadLane lane = foreign();
-        lane.lock.lock();
-        try {
-            return work.applyAsInt(lane);
-        } finally {
-            lane.lock.unlock();
+        Thread thread = Thread.currentThread();
+        for (int i = 1; i < owners.length && !thread.isVirtual(); i++) {
+            if (owners[i] == null || !owners[i].isAlive()) {
+                owners[i] = thread;
+                return others.get(i).index;
+            }
+        }
+        return others.getFirst().index;
+    }
+
+    /** The calling thread's lane, until {@link #leave}. A thread always gets the same lane, so its order is kept. */
+    public Lane enter() {
+        int index = indexes.get();
+        if (index < loops.size()) {
+            return loops.get(index);
+        }
+        ThreadLane lane = others.get(index - loops.size());
+        lane.enter();
+        return lane;
+    }
+
+    public void leave(Lane lane) {
+        if (lane instanceof ThreadLane own) {
+            own.leave();
         }
     }
 
-    /** Flushes the calling thread's lane. */
+    /** Flushes the calling thread's lane; an event loop does that by itself at the end of its turn. */
     public void flush() {
-        if (current.get() == null) {
-            on(lane -> {
-                lane.flush();
-                return 0;
-            });
+        if (enter() instanceof ThreadLane own) {
+            try {
+                own.flush();
+            } finally {
+                own.leave();
+            }
         }
     }
 
-    private ThreadLane foreign() {
-        return foreign.get((int) (Thread.currentThread().threadId() % FOREIGN));
+    /** Frees what the lanes hold off the heap, after their loops have stopped. */
+    public void close() {
+        allocator.freeReserve();
     }
 }

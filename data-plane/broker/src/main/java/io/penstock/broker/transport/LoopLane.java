@@ -1,26 +1,34 @@
 package io.penstock.broker.transport;
 
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
-import io.vertx.core.internal.ContextInternal;
+import io.penstock.broker.memory.NodeMemory;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jctools.queues.MpscUnboundedArrayQueue;
 
 /**
- * An event loop with its connections. Other lanes leave transfers in its inbox and wake it once for a batch; bytes in the
- * inbox are counted, and publishers that fill it faster than it is emptied are paused.
+ * An event loop with its connections. Reading one connection, emptying the inbox and writing to sockets each happen in
+ * turns of limited length, between which the loop polls its sockets.
+ *
+ * <p>Other lanes leave transfers in the inbox and wake the loop once for a batch. Publishers that fill the inbox faster
+ * than it is emptied are paused.
  */
 public final class LoopLane extends Lane {
+
+    /** Shared by the connections that wait for a turn, so that many busy ones delay a quiet one little more than one. */
+    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    private static final long SHORTEST_TURN_NANOS = TURN_NANOS / 8;
+
     /** Bytes in the inbox from which publishers of other loops are paused. */
-    static final long INBOX_HIGH = 16L * 1024 * 1024;
+    private static final long INBOX_HIGH = 4L * 1024 * 1024;
 
-    static final long INBOX_LOW = 4L * 1024 * 1024;
+    private static final long INBOX_LOW = 1024 * 1024;
 
-    final ContextInternal context;
     public final EventLoop loop;
 
     private final MpscUnboundedArrayQueue<Transfer> inbox = new MpscUnboundedArrayQueue<>(1024);
@@ -28,36 +36,57 @@ public final class LoopLane extends Lane {
     private final AtomicLong inboxBytes = new AtomicLong();
     private final Queue<SocketConnection> paused = new MpscUnboundedArrayQueue<>(64);
 
-    /** Connections with bytes to be flushed to their sockets; the loop's thread. */
-    private final List<SocketConnection> unsent = new ArrayList<>();
+    // The rest belongs to the loop's thread.
 
-    /** Connections whose socket takes no more at the moment; the loop's thread. */
+    /** Connections that got bytes in this turn. */
+    private final ArrayDeque<SocketConnection> unsent = new ArrayDeque<>();
+
+    /** Connections whose bytes did not fit into an earlier turn. */
+    private final ArrayDeque<SocketConnection> backlog = new ArrayDeque<>();
+
+    /** Connections whose socket takes no more at the moment. */
     private final ArrayDeque<SocketConnection> blocked = new ArrayDeque<>();
 
+    private final ReadBuffer readBuffer = new ReadBuffer();
     private boolean inBurst;
     private SocketConnection reader;
+    private int waitingReaders;
     private boolean flushScheduled;
-    /** Nanoseconds, read once per burst; the loop's thread. */
-    public long now = System.nanoTime();
+    private boolean backlogScheduled;
+    private long now = System.nanoTime();
 
-    /** Input is copied here before it is parsed; the loop's thread. */
-    byte[] input = new byte[LARGE_BLOCK];
-
-    LoopLane(int index, long seed, ContextInternal context) {
-        super(index, seed);
-        this.context = context;
-        this.loop = context.nettyEventLoop();
+    LoopLane(int index, long seed, ByteBufAllocator allocator, NodeMemory memory, EventLoop loop) {
+        super(index, seed, allocator, memory);
+        this.loop = loop;
     }
 
     boolean isCurrent() {
         return loop.inEventLoop();
     }
 
+    /** The {@link System#nanoTime} at which the current turn began. */
+    public long now() {
+        return now;
+    }
+
+    public ReadBuffer readBuffer() {
+        return readBuffer;
+    }
+
+    /** Runs a task after the loop has polled its sockets, which it does not do between ordinary tasks. */
+    public void nextTurn(Runnable task) {
+        var _ = loop.schedule(task, 0, TimeUnit.NANOSECONDS);
+    }
+
+    // Reading.
+
     /** Input of a connection is about to be handled. */
-    public void beginBurst(SocketConnection connection) {
-        inBurst = true;
-        reader = connection;
-        now = System.nanoTime();
+    void beginBurst(SocketConnection connection) {
+        if (reader != connection) {
+            inBurst = true;
+            reader = connection;
+            now = System.nanoTime();
+        }
     }
 
     /** The connection whose input is being handled, or null. */
@@ -66,11 +95,34 @@ public final class LoopLane extends Lane {
     }
 
     /** All input at hand was handled. */
-    public void endBurst() {
-        flush();
-        inBurst = false;
+    void endBurst() {
         reader = null;
+        inBurst = true;
+        try {
+            flush();
+        } finally {
+            inBurst = false;
+        }
     }
+
+    @Override
+    void checkTurn() {
+        if (reader != null
+                && System.nanoTime() - now > Math.max(SHORTEST_TURN_NANOS, TURN_NANOS / (1 + waitingReaders))) {
+            reader.input().endTurn();
+        }
+    }
+
+    /** Gives a connection whose turn has ended another one later. */
+    void queueReader(Runnable turn) {
+        waitingReaders++;
+        nextTurn(() -> {
+            waitingReaders--;
+            turn.run();
+        });
+    }
+
+    // Writing.
 
     @Override
     void onTouched() {
@@ -86,22 +138,50 @@ public final class LoopLane extends Lane {
 
     private void scheduledFlush() {
         flushScheduled = false;
-        inBurst = true;
         endBurst();
     }
 
     @Override
     void onFlushed() {
-        for (int i = 0; i < unsent.size(); i++) {
-            unsent.get(i).outbound.flush();
+        write(unsent);
+        while (!unsent.isEmpty()) {
+            backlog.add(unsent.poll());
         }
-        unsent.clear();
+        scheduleBacklog();
+    }
+
+    /** Writes to these connections for one turn. */
+    private static void write(ArrayDeque<SocketConnection> connections) {
+        long start = connections.size() > 1 ? System.nanoTime() : 0;
+        while (!connections.isEmpty()) {
+            connections.poll().outbound.flushQueued();
+            if (!connections.isEmpty() && System.nanoTime() - start > TURN_NANOS) {
+                return;
+            }
+        }
+    }
+
+    private void scheduleBacklog() {
+        if (!backlog.isEmpty() && !backlogScheduled) {
+            backlogScheduled = true;
+            nextTurn(() -> {
+                write(backlog);
+                backlogScheduled = false;
+                scheduleBacklog();
+            });
+        }
     }
 
     /** The connection has bytes that only a flush will send. */
     void addUnsent(SocketConnection connection) {
         unsent.add(connection);
         scheduleFlush();
+    }
+
+    /** The connection has more bytes than one flush sends. */
+    void addBacklog(SocketConnection connection) {
+        backlog.add(connection);
+        scheduleBacklog();
     }
 
     void addBlocked(SocketConnection connection) {
@@ -118,9 +198,11 @@ public final class LoopLane extends Lane {
         }
     }
 
+    // The inbox.
+
     /** Leaves a transfer; from any other lane, which wakes this one when its batch is complete. */
     void offer(Transfer transfer) {
-        inboxBytes.addAndGet(transfer.bytes().readableBytes());
+        inboxBytes.addAndGet(transfer.size());
         inbox.offer(transfer);
     }
 
@@ -132,20 +214,28 @@ public final class LoopLane extends Lane {
     }
 
     private void drain() {
-        woken.set(false);
         inBurst = true;
         now = System.nanoTime();
         long taken = 0;
-        Transfer transfer;
-        while ((transfer = inbox.poll()) != null) {
-            int bytes = transfer.bytes().readableBytes();
-            taken += bytes;
-            transfer.connection().outbound.arrived(bytes);
-            transfer.connection().take(transfer);
-        }
-        endBurst();
-        if (inboxBytes.addAndGet(-taken) < INBOX_LOW) {
-            resumePaused();
+        try {
+            Transfer transfer;
+            for (int count = 1; (transfer = inbox.poll()) != null; count++) {
+                taken += transfer.size();
+                transfer.connection.outbound.arrived(transfer.size());
+                transfer.connection.take(transfer);
+                if (count % 64 == 0 && System.nanoTime() - now > TURN_NANOS) {
+                    break;
+                }
+            }
+            endBurst();
+        } finally {
+            woken.set(false);
+            if (inboxBytes.addAndGet(-taken) < INBOX_LOW) {
+                resumePaused();
+            }
+            if (!inbox.isEmpty() && woken.compareAndSet(false, true)) {
+                nextTurn(this::drain);
+            }
         }
     }
 

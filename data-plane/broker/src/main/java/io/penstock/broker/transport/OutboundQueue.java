@@ -1,41 +1,98 @@
 package io.penstock.broker.transport;
 
-import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelOutboundBuffer;
 import io.penstock.broker.ClosedReason;
+import io.penstock.broker.memory.MemoryHolder;
+import io.penstock.broker.memory.MemoryShare;
 import io.penstock.broker.metering.EgressMeter;
 import java.util.ArrayDeque;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Bytes that wait for one socket: first here, where they are counted and can be dropped, and up to a watermark in the
- * channel. Owned by the connection's loop, but for the count of bytes under way from other lanes.
+ * Bytes that wait for one socket: first here, where they can be dropped, and up to a watermark in the channel. Owned by
+ * the connection's loop, but for the counts.
  */
 public final class OutboundQueue {
+
+    /** Bytes that one flush writes before other connections have their turn. */
+    private static final int TURN_BYTES = 512 * 1024;
+
+    /** Memory that slices of read buffers may keep alive beyond twice the pending bytes. */
+    private static final long BORROWED_BYTES = 1024 * 1024;
+
     public final EgressMeter egress = new EgressMeter();
 
     private final SocketConnection connection;
+    private final WriteDeadline deadline = new WriteDeadline();
+    private final ArrayDeque<Transfer> waiting = new ArrayDeque<>(4);
+
+    /** Transfers whose buffers the channel still has. */
+    private final ArrayDeque<Transfer> written = new ArrayDeque<>(4);
+
     private ChannelHandlerContext context;
-    private final ArrayDeque<Transfer> waiting = new ArrayDeque<>();
     private long waitingBytes;
     private long passedToChannel;
+    private long passedTransfers;
+    private long markedTransfers;
     private boolean unsent;
+    private boolean flushing;
     private boolean closed;
-
-    /** Bytes in inboxes on their way here; all threads. */
-    private final AtomicLong underWay = new AtomicLong();
-    /** Bytes here and in the channel; written by the loop. */
-    private final AtomicLong queued = new AtomicLong();
 
     /** Whether the lane looks at it from time to time, since bytes wait. */
     private boolean blocked;
 
-    private final WriteDeadline deadline = new WriteDeadline();
+    /** Bytes in inboxes on their way here; all threads. */
+    private final AtomicLong underWay = new AtomicLong();
+
+    /** Bytes here and in the channel; written by the loop. */
+    private final AtomicLong queued = new AtomicLong();
+
+    /** Memory that all its transfers keep alive; all threads. */
+    private final AtomicLong weight = new AtomicLong();
+
+    private volatile MemoryShare share;
+
+    private final MemoryHolder holder = new MemoryHolder() {
+        @Override
+        public long held() {
+            return weight.get();
+        }
+
+        @Override
+        public void evict(Runnable done) {
+            connection.evictOutput(done);
+        }
+    };
 
     OutboundQueue(SocketConnection connection) {
         this.connection = connection;
+    }
+
+    /** Charges further output to this share. */
+    void bind(MemoryShare next) {
+        if (share != null) {
+            share.remove(holder);
+        }
+        share = next;
+        if (!closed) {
+            next.add(holder);
+        }
+    }
+
+    MemoryShare share() {
+        return share;
+    }
+
+    void addWeight(long bytes) {
+        weight.addAndGet(bytes);
+    }
+
+    /** Whether it may take a slice of a read buffer, which keeps the whole buffer alive; from any thread. */
+    boolean mayBorrow() {
+        return weight.get() < 2 * pending() + BORROWED_BYTES;
     }
 
     /** Writes through this handler from now on. */
@@ -62,67 +119,97 @@ public final class OutboundQueue {
         underWay.addAndGet(-bytes);
     }
 
-    /** Takes over bytes that are no message. */
-    public void add(ByteBuf bytes) {
-        add(new Transfer(connection, bytes, 0, 0, null));
+    /** Adds whole operations that are no message, ahead of what the lanes have not handed over yet. */
+    public void add(byte[] bytes) {
+        Transfer transfer = new Transfer(connection);
+        transfer.add(Unpooled.wrappedBuffer(bytes));
+        transfer.charge(bytes.length);
+        add(transfer);
     }
 
-    /** Takes over a buffer; it goes out at the next flush. */
-    public void add(Transfer transfer) {
-        ByteBuf bytes = transfer.bytes();
+    /** Takes over a transfer; it goes out at the next flush. */
+    void add(Transfer transfer) {
         if (closed) {
-            bytes.release();
+            transfer.release();
             return;
         }
         waiting.add(transfer);
-        waitingBytes += bytes.readableBytes();
-        queued.lazySet(queued.get() + bytes.readableBytes());
+        waitingBytes += transfer.size();
+        queued.lazySet(queued.get() + transfer.size());
         if (!unsent) {
             unsent = true;
             connection.lane.addUnsent(connection);
         }
     }
 
-    /** Passes on what the channel takes, and has it sent. */
-    void flush() {
+    /** Its turn in one of the lane's lists has come. */
+    void flushQueued() {
         unsent = false;
-        if (closed) {
+        flush();
+    }
+
+    /** Passes on what the channel takes, and has it sent in gathering writes. */
+    void flush() {
+        if (closed || flushing) {
             return;
         }
+        flushing = true;
         Channel channel = context.channel();
-        boolean any = false;
-        while (!waiting.isEmpty() && channel.isWritable()) {
-            write(waiting.poll());
-            any = true;
-        }
-        if (any) {
-            send();
-            // A flush may have made room at once.
-            while (!waiting.isEmpty() && channel.isWritable()) {
-                write(waiting.poll());
+        long until = passedToChannel + TURN_BYTES;
+        try {
+            while (!waiting.isEmpty() && channel.isWritable() && passedToChannel < until) {
+                while (!waiting.isEmpty() && channel.isWritable()) {
+                    write(waiting.poll());
+                }
                 send();
             }
+        } finally {
+            flushing = false;
+        }
+        if (!waiting.isEmpty() && channel.isWritable() && !unsent) {
+            unsent = true;
+            connection.lane.addBacklog(connection);
         }
         measure();
     }
 
+    private void write(Transfer transfer) {
+        waitingBytes -= transfer.size();
+        passedToChannel += transfer.size();
+        transfer.writeTo(context);
+        written.add(transfer);
+        passedTransfers++;
+        egress.passed(transfer.messages(), transfer.messageBytes());
+    }
+
     private void send() {
         context.flush();
+        if (closed || inChannel() == 0) {
+            releaseWritten(passedTransfers);
+        } else if (markedTransfers < passedTransfers) {
+            // An empty write completes when everything before it has left, whatever TLS or compression made of it.
+            long upTo = passedTransfers;
+            markedTransfers = upTo;
+            var _ = context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(done -> {
+                releaseWritten(upTo);
+                measure();
+            });
+        }
         if (!closed) {
             egress.flushed(context);
         }
     }
 
-    private void write(Transfer transfer) {
-        ByteBuf bytes = transfer.bytes();
-        int size = bytes.readableBytes();
-        waitingBytes -= size;
-        passedToChannel += size;
-        var _ = context.write(bytes, context.voidPromise());
-        egress.passed(transfer.messages(), transfer.messageBytes());
+    private void releaseWritten(long upTo) {
+        while (passedTransfers - written.size() < upTo) {
+            written.poll().release();
+        }
     }
 
     private void measure() {
+        if (closed) {
+            return;
+        }
         long inChannel = inChannel();
         long total = waitingBytes + inChannel;
         queued.lazySet(total);
@@ -157,27 +244,37 @@ public final class OutboundQueue {
                 || (verdict == WriteDeadline.Verdict.SLOW && connection.bearsSlow())) {
             return true;
         }
-        connection.slowConsumer(ClosedReason.SLOW_CONSUMER_WRITE_DEADLINE);
+        connection.cutOff(ClosedReason.SLOW_CONSUMER_WRITE_DEADLINE);
         return false;
     }
 
     /** Passes everything to the channel whatever its watermark says: the last thing before a close. */
     void flushAll() {
+        flushing = true;
         while (!waiting.isEmpty()) {
             write(waiting.poll());
             egress.mark(context);
         }
-        context.flush();
+        send();
+        flushing = false;
     }
 
-    /** Drops what waits and takes no more. */
-    void close() {
-        closed = true;
+    /** Drops what the channel has not been given. */
+    void dropWaiting() {
         Transfer transfer;
         while ((transfer = waiting.poll()) != null) {
-            transfer.bytes().release();
+            transfer.release();
         }
+        queued.lazySet(Math.max(0, queued.get() - waitingBytes));
         waitingBytes = 0;
+    }
+
+    /** Drops what waits and takes no more; the channel is closed or about to be. */
+    void close() {
+        closed = true;
+        share.remove(holder);
+        dropWaiting();
+        releaseWritten(passedTransfers);
         queued.lazySet(0);
     }
 }

@@ -1,24 +1,32 @@
 package io.penstock.broker.transport;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.penstock.broker.ClosedReason;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What one lane has for one connection in this batch: written out as the bytes of the wire, so that a batch costs one
- * buffer however many messages it has. Owned by the lane's thread.
+ * What one lane has for one connection in this batch, as the bytes of the wire. Short messages are gathered in an array,
+ * longer ones are copied once into a direct buffer, and large ones are passed as slices. Owned by the lane's thread.
  */
 public final class Outbox {
-    /** Content from which a message is not copied for each receiver. */
-    private static final int SHARED_FROM = 16 * 1024;
 
-    /** Content that goes to the outgoing buffer at once, without the detour through {@link #block}. */
+    /** Content that goes to the direct buffer at once, without the detour through {@link #block}. */
     private static final int DIRECT_FROM = 512;
 
+    /** Content that is not copied when it is still in the buffer that it was read into. */
+    private static final int LENT_FROM = 4 * 1024;
+
+    /** Content that is copied once for all receivers. */
+    private static final int SHARED_FROM = 16 * 1024;
+
     private static final int BUFFER_BYTES = 64 * 1024;
+    private static final int TRANSFER_BYTES = 256 * 1024;
 
     private final SocketConnection connection;
     private final Lane lane;
+
     boolean touched;
 
     /** What was written last, on its way to {@link #buffer}: many small copies are cheaper here. */
@@ -26,23 +34,18 @@ public final class Outbox {
 
     private int length;
 
-    /** Bytes of the batch before, or of this one once it has filled a buffer: the next begins so large, since growing copies. */
-    private int lastLength;
-
-    private boolean filled;
-
-    /** What was written before; null when nothing was. */
+    /** What was written before and is not a part of {@link #transfer} yet; null when nothing is. */
     private ByteBuf buffer;
 
-    /** Messages that end in {@link #buffer}. A message is counted with its last byte, since metering relies on it. */
+    private Transfer transfer;
+
+    /** Bytes copied into buffers for this transfer and for the one before, by which the next buffer is sized. */
+    private int copied;
+
+    private int copiedBefore;
+
     private int messages;
-
     private long messageBytes;
-
-    /** Messages that end in {@link #block}. */
-    private int blockMessages;
-
-    private long blockBytes;
     private List<String> replies;
 
     Outbox(SocketConnection connection, Lane lane) {
@@ -62,60 +65,39 @@ public final class Outbox {
 
     /** Adds the content behind a head that ends at {@code headEnd}. */
     public void endMessage(int headEnd, Content content, Content.Form form) {
-        length = headEnd;
+        messages++;
+        messageBytes += content.billedLength(form);
         int size = content.encodedLength(form);
         if (size < DIRECT_FROM) {
             length = content.copyTo(block, headEnd, form);
-            blockMessages++;
-            blockBytes += content.billedLength(form);
-            return;
-        }
-        if (size < SHARED_FROM) {
-            content.copyTo(moveToBuffer(size), form);
         } else {
-            handOverBlock();
-        }
-        messages++;
-        messageBytes += content.billedLength(form);
-        if (size >= SHARED_FROM) {
-            large(content, form);
+            length = headEnd;
+            addLong(content, form, size);
         }
     }
 
-    private void large(Content content, Content.Form form) {
-        if (form == Content.Form.TAIL) {
-            pass(content.sharedTail().retainedDuplicate());
-            return;
+    private void addLong(Content content, Content.Form form, int size) {
+        boolean whole = form == Content.Form.TAIL && size >= LENT_FROM;
+        if (whole && content.isInReadBuffer() && connection.outbound.mayBorrow()) {
+            addHead();
+            content.lendTail(transfer);
+        } else if (whole && size >= SHARED_FROM) {
+            addHead();
+            content.shareTail(transfer, this::allocate);
+            lane.gathered(size);
+        } else {
+            content.copyTo(moveToBuffer(size), form);
         }
-        ByteBuf bytes = Lane.allocator().directBuffer(content.encodedLength(form));
-        content.copyTo(bytes, form);
-        pass(bytes);
+        passIfFull();
     }
 
-    /** Moves the block's bytes to a buffer that has room for {@code more} as well. */
-    private ByteBuf moveToBuffer(int more) {
-        if (buffer != null && buffer.maxWritableBytes() < length + more) {
-            pass(buffer);
-            buffer = null;
-            filled = true;
-            lastLength = BUFFER_BYTES;
-        }
-        if (buffer == null) {
-            int size = Math.max(length + more, BUFFER_BYTES);
-            buffer = Lane.allocator().directBuffer(Math.min(size, Math.max(length + more, lastLength)), size);
-        }
-        if (length > 0) {
-            buffer.writeBytes(block, 0, length);
-            length = 0;
-            messages += blockMessages;
-            messageBytes += blockBytes;
-            blockMessages = 0;
-            blockBytes = 0;
-        }
-        return buffer;
+    /** Makes what was written so far a part, and keeps the rest of the buffer for the next head. */
+    private void addHead() {
+        ByteBuf target = moveToBuffer(0);
+        transfer.add(target.readRetainedSlice(target.readableBytes()));
     }
 
-    /** Notes a reply subject that the receiver of the next message may publish to. */
+    /** Notes a reply subject that the receiver may publish to; before the message that carries it. */
     public void addReply(String reply) {
         if (replies == null) {
             replies = new ArrayList<>();
@@ -123,11 +105,11 @@ public final class Outbox {
         replies.add(reply);
     }
 
-    /** Adds bytes that are no message. */
+    /** Adds whole operations that are no message. */
     void raw(byte[] bytes) {
-        if (bytes.length > Lane.LARGE_BLOCK) {
-            handOverBlock();
-            pass(Lane.allocator().directBuffer(bytes.length).writeBytes(bytes));
+        if (bytes.length > Lane.SMALL_BLOCK) {
+            moveToBuffer(bytes.length).writeBytes(bytes);
+            passIfFull();
             return;
         }
         byte[] out = reserve(bytes.length);
@@ -138,55 +120,106 @@ public final class Outbox {
     /** A block with room for so many more bytes, at {@link #length}. */
     private byte[] reserve(int bytes) {
         byte[] current = block;
-        if (current == null) {
-            length = 0;
-            block = lane.takeBlock(Math.max(bytes, Math.min(lastLength, Lane.LARGE_BLOCK)));
-        } else if (length + bytes > current.length) {
-            if (current.length >= Lane.LARGE_BLOCK || length + bytes > Lane.LARGE_BLOCK) {
-                moveToBuffer(0);
-            }
-            if (length + bytes > current.length) {
-                replaceBlock(current, lane.takeBlock(Math.max(bytes, Lane.LARGE_BLOCK)));
-            }
+        return current != null && length + bytes <= current.length ? current : nextBlock(bytes);
+    }
+
+    private byte[] nextBlock(int bytes) {
+        int wanted = copiedBefore;
+        if (block != null) {
+            moveToBuffer(0);
+            passIfFull();
+            lane.giveBlock(block);
+            wanted = Lane.LARGE_BLOCK;
         }
+        block = lane.takeBlock(bytes, wanted);
         return block;
     }
 
-    private void replaceBlock(byte[] current, byte[] larger) {
-        System.arraycopy(current, 0, larger, 0, length);
-        lane.giveBlock(current);
-        block = larger;
+    /** Moves the block's bytes to a buffer that has room for {@code more} as well. */
+    private ByteBuf moveToBuffer(int more) {
+        int needed = length + more;
+        if (buffer == null || buffer.writableBytes() < needed) {
+            int expected = Math.min(BUFFER_BYTES, Math.max(copiedBefore, 2 * copied));
+            nextBuffer(Math.max(needed, expected));
+        }
+        if (length > 0) {
+            buffer.writeBytes(block, 0, length);
+            length = 0;
+        }
+        copied += needed;
+        return buffer;
     }
 
-    private void handOverBlock() {
-        if (length > 0) {
-            moveToBuffer(0);
+    private void nextBuffer(int atLeast) {
+        closeBuffer();
+        if (transfer == null) {
+            transfer = new Transfer(connection);
         }
-        if (buffer != null) {
-            lastLength = filled ? BUFFER_BYTES : Math.min(buffer.readableBytes(), BUFFER_BYTES);
-            filled = false;
-            pass(buffer);
-            buffer = null;
+        int size = Transfer.allocated(atLeast);
+        transfer.charge(size);
+        lane.gathered(size);
+        buffer = allocate(size);
+    }
+
+    private ByteBuf allocate(int size) {
+        try {
+            return lane.allocator().directBuffer(size, size);
+        } catch (OutOfMemoryError _) {
+            // The connection takes nothing from here on, so the heap buffer is dropped with its transfer.
+            connection.cutOff(ClosedReason.OUT_OF_MEMORY);
+            return Unpooled.wrappedBuffer(new byte[size]).clear();
+        }
+    }
+
+    private void closeBuffer() {
+        if (buffer == null) {
+            return;
+        }
+        if (buffer.isReadable()) {
+            transfer.add(buffer);
+        } else {
+            buffer.release();
+        }
+        buffer = null;
+    }
+
+    /** Between two messages, with an empty block. */
+    private void passIfFull() {
+        if (transfer.size() >= TRANSFER_BYTES || copied >= TRANSFER_BYTES) {
+            pass();
+        }
+    }
+
+    private void pass() {
+        closeBuffer();
+        Transfer full = transfer;
+        transfer = null;
+        full.complete(messages, messageBytes, replies);
+        if (messages > 0) {
+            connection.countOutput(lane, messages, messageBytes);
+        }
+        copiedBefore = copied;
+        copied = 0;
+        messages = 0;
+        messageBytes = 0;
+        replies = null;
+        connection.accept(lane, full);
+    }
+
+    /** Ends the batch. */
+    void handOver() {
+        if (length > 0) {
+            if (buffer == null || buffer.writableBytes() < length) {
+                nextBuffer(length);
+            }
+            moveToBuffer(0);
         }
         if (block != null) {
             lane.giveBlock(block);
             block = null;
         }
-    }
-
-    private void pass(ByteBuf bytes) {
-        Transfer transfer = new Transfer(connection, bytes, messages, messageBytes, replies);
-        if (messages > 0) {
-            connection.countOutput(lane, messages, messageBytes);
+        if (transfer != null) {
+            pass();
         }
-        messages = 0;
-        messageBytes = 0;
-        replies = null;
-        connection.accept(lane, transfer);
-    }
-
-    /** Ends the batch. */
-    void handOver() {
-        handOverBlock();
     }
 }

@@ -3,9 +3,13 @@ package io.penstock.broker.transport;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.concurrent.ScheduledFuture;
 import io.penstock.broker.ClosedReason;
+import io.penstock.broker.internal.ReadPause;
+import io.penstock.broker.memory.AccountMemory;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -20,6 +24,9 @@ public abstract class SocketConnection {
 
     private static final long CLOSE_TIMEOUT_MILLIS = 2000;
 
+    /** How long a slow consumer has to read what its channel holds, and the reason behind that. */
+    private static final long SLOW_CLOSE_MILLIS = 5000;
+
     public final LoopLane lane;
     public final OutboundQueue outbound;
     public final Backpressure backpressure;
@@ -29,6 +36,12 @@ public abstract class SocketConnection {
     private final Outbox[] outboxes;
 
     private volatile boolean closing;
+
+    /** Whether output is dropped, because the connection is being cut off or its socket is gone. */
+    private volatile boolean refusing;
+
+    private final InputMemory inputMemory;
+    private InputHandler input;
     private final Instant started = Instant.now();
     private final KeepAlive keepAlive;
     private long lastHeard;
@@ -40,7 +53,8 @@ public abstract class SocketConnection {
     private final AtomicLong outBytes = new AtomicLong();
 
     @SuppressWarnings("this-escape") // The parts keep the reference and call nothing while they are constructed.
-    protected SocketConnection(Lanes lanes, LoopLane lane, Channel channel, long pingNanos, int pingMax) {
+    protected SocketConnection(
+            Lanes lanes, LoopLane lane, Channel channel, AccountMemory memory, long pingNanos, int pingMax) {
 
         this.lane = lane;
         this.channel = channel;
@@ -49,6 +63,14 @@ public abstract class SocketConnection {
         this.holds = new ReadHolds(channel);
         this.backpressure = new Backpressure(this, holds);
         this.keepAlive = new KeepAlive(this, pingNanos, pingMax);
+        this.inputMemory = new InputMemory(this, holds);
+        bindMemory(memory);
+    }
+
+    /** Charges its buffers to these shares from now on; on the loop. */
+    public final void bindMemory(AccountMemory memory) {
+        outbound.bind(memory.output());
+        inputMemory.bind(memory.input());
     }
 
     // What kinds of wires do differently, on the loop.
@@ -62,8 +84,14 @@ public abstract class SocketConnection {
     /** It does not answer PINGs any more. */
     public abstract void stale();
 
-    /** It does not read fast enough. */
-    public abstract void reportSlow(ClosedReason reason);
+    /** It is about to be closed because it does not read fast enough. */
+    protected abstract void reportSlow(ClosedReason reason);
+
+    /** It is about to be closed for want of memory, and not as a slow consumer. */
+    protected abstract void reportMemory(ClosedReason reason);
+
+    /** The line that tells the other side why it is cut off; null to close the socket at once. */
+    protected abstract byte[] explain(ClosedReason reason);
 
     /** Gives up everything that it holds; called once. */
     public abstract void stopped(ClosedReason reason);
@@ -102,26 +130,26 @@ public abstract class SocketConnection {
      * @param publisher null when the message is not from a client of this node
      */
     public boolean takesMore(Lane from, SocketConnection publisher) {
-        return !closing && backpressure.admits(from, publisher);
+        return !closing && !refusing && backpressure.admits(from, publisher);
     }
 
     /** It was stalled for the sake of a receiver that lags. */
     protected void stalled() {}
 
     /** Takes bytes from a lane and brings them to this connection's loop. */
-    public void accept(Lane from, Transfer transfer) {
+    void accept(Lane from, Transfer transfer) {
         if (from == lane) {
             take(transfer);
             return;
         }
-        if (closing || backpressure.isOverflowing()) {
-            transfer.bytes().release();
-            if (!closing) {
-                lane.loop.execute(() -> slowConsumer(ClosedReason.SLOW_CONSUMER_PENDING_BYTES));
-            }
+        if (!closing && backpressure.isOverflowing()) {
+            cutOff(ClosedReason.SLOW_CONSUMER_PENDING_BYTES);
+        }
+        if (closing || refusing) {
+            transfer.release();
             return;
         }
-        outbound.sent(transfer.bytes().readableBytes());
+        outbound.sent(transfer.size());
         from.leave(lane, transfer);
         if (lane.isInboxFull() && from instanceof LoopLane loop && loop.reader() != null) {
             loop.reader().backpressure.pauseFor(lane);
@@ -129,14 +157,24 @@ public abstract class SocketConnection {
     }
 
     /** On the loop. */
-    public void take(Transfer transfer) {
+    void take(Transfer transfer) {
+        if (refusing) {
+            transfer.release();
+            return;
+        }
         beforeTake(transfer);
         outMessages.lazySet(outMessages.get() + transfer.messages());
         outBytes.lazySet(outBytes.get() + transfer.messageBytes());
         outbound.add(transfer);
         if (backpressure.isOverflowing()) {
-            slowConsumer(ClosedReason.SLOW_CONSUMER_PENDING_BYTES);
+            cutOff(ClosedReason.SLOW_CONSUMER_PENDING_BYTES);
         }
+    }
+
+    /** Writes what was sent so far to the channel now, before the pipeline changes; on the loop. */
+    public void flush() {
+        outbox(lane).handOver();
+        outbound.flush();
     }
 
     /** Adds bytes that are no message, in order with the messages of this loop; on the loop. */
@@ -158,8 +196,51 @@ public abstract class SocketConnection {
         return keepAlive;
     }
 
-    public ReadHolds holds() {
+    ReadHolds holds() {
         return holds;
+    }
+
+    InputMemory inputMemory() {
+        return inputMemory;
+    }
+
+    void attach(InputHandler handler, ChannelHandlerContext context) {
+        input = handler;
+        outbound.attach(context);
+    }
+
+    public InputHandler input() {
+        return input;
+    }
+
+    /**
+     * Stops parsing behind the current operation and reading from the socket, until the pause is resumed from any thread.
+     * Nothing is dropped, and a close by the peer waits for the pause. On the loop.
+     */
+    public ReadPause pauseInput() {
+        return input.pause();
+    }
+
+    /** As {@link #pauseInput}, but the pause also ends by itself after this time. */
+    public ReadPause pauseInputFor(long nanos) {
+        ReadPause pause = pauseInput();
+        ScheduledFuture<?> timer = lane.loop.schedule(pause::resume, nanos, TimeUnit.NANOSECONDS);
+        return () -> {
+            timer.cancel(false);
+            pause.resume();
+        };
+    }
+
+    /** Handles input of this connection from a task or timer of its loop, and flushes the receivers. */
+    public void inBurst(Runnable work) {
+        lane.beginBurst(this);
+        try {
+            work.run();
+        } catch (RuntimeException e) {
+            input.failed(e);
+        } finally {
+            lane.endBurst();
+        }
     }
 
     public Channel channel() {
@@ -177,20 +258,75 @@ public abstract class SocketConnection {
 
     // The end, on the loop.
 
-    public void slowConsumer(ClosedReason reason) {
+    /** Takes no more output from now on, drops what waits and closes with a reason; from any thread. */
+    void cutOff(ClosedReason reason) {
+        if (!refusing) {
+            refusing = true;
+            lane.loop.execute(() -> closeWithReason(reason));
+        }
+    }
+
+    /** The node needs the memory of its output; from any thread. */
+    void evictOutput(Runnable done) {
+        refusing = true;
+        lane.loop.execute(() -> {
+            if (closing || !channel.isActive()) {
+                // Only what the channel holds is left, and the node cannot wait for it to be read.
+                closeChannel();
+            }
+            closeWithReason(ClosedReason.SLOW_CONSUMER_NODE_MEMORY);
+            done.run();
+        });
+    }
+
+    /** Closes for being slow or for want of memory. The reason follows the last whole message that was written. */
+    public void closeWithReason(ClosedReason reason) {
         if (closing) {
             return;
         }
-        reportSlow(reason);
-        end(reason);
-        outbound.close();
-        var _ = channel.close();
+        if (isSlow(reason)) {
+            reportSlow(reason);
+        } else {
+            reportMemory(reason);
+        }
+        if (refusing) {
+            outbound.dropWaiting();
+        }
+        byte[] explanation = explain(reason);
+        if (explanation == null) {
+            abort(reason);
+        } else {
+            closeOnLoop(reason, explanation);
+        }
     }
 
-    /** The socket is gone. */
-    public void lost(ClosedReason reason) {
+    protected static boolean isSlow(ClosedReason reason) {
+        return reason == ClosedReason.SLOW_CONSUMER_PENDING_BYTES
+                || reason == ClosedReason.SLOW_CONSUMER_WRITE_DEADLINE
+                || reason == ClosedReason.SLOW_CONSUMER_NODE_MEMORY;
+    }
+
+    void abort(ClosedReason reason) {
         end(reason);
+        closeChannel();
+    }
+
+    /** The peer sends no more, and everything that it sent is processed. */
+    void inputEnded() {
+        // A connection that is closing goes on to send its last bytes, unless it has sent them.
+        if (!closing
+                || (channel instanceof DuplexChannel duplex && duplex.isOutputShutdown())
+                || outbound.pending() == 0) {
+            flush();
+            abort(ClosedReason.CLIENT_CLOSED);
+        }
+    }
+
+    /** The socket is gone; operations that were read from it are still processed. */
+    void lost(ClosedReason reason) {
+        refusing = true;
         outbound.close();
+        input.afterInput(() -> end(reason));
     }
 
     private void end(ClosedReason reason) {
@@ -200,6 +336,10 @@ public abstract class SocketConnection {
         closing = true;
         backpressure.releaseAll();
         keepAlive.stop();
+        inputMemory.close();
+        if (input != null) {
+            input.discard();
+        }
         stopped(reason);
     }
 
@@ -222,23 +362,33 @@ public abstract class SocketConnection {
             return;
         }
         if (lastWord != null) {
-            outbound.add(Lane.allocator().directBuffer(lastWord.length).writeBytes(lastWord));
+            // Nothing may follow the last word.
+            refusing = true;
+            outbound.add(lastWord);
         }
+        holds.clear();
         outbound.flushAll();
         writeFarewell(reason);
         channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener((ChannelFutureListener) done -> linger(reason));
-        var _ = lane.loop.schedule(this::closeChannel, CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = lane.loop.schedule(
+                this::closeChannel, isSlow(reason) ? SLOW_CLOSE_MILLIS : CLOSE_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** Closes our half first and reads on for a moment: unread input would make the system drop our last word. */
     private void linger(ClosedReason reason) {
-        long millis = reason == ClosedReason.SERVER_SHUTDOWN ? SHUTDOWN_LINGER_MILLIS : LINGER_MILLIS;
+        long millis = isSlow(reason) ? SLOW_CLOSE_MILLIS : LINGER_MILLIS;
+        if (reason == ClosedReason.SERVER_SHUTDOWN) {
+            millis = SHUTDOWN_LINGER_MILLIS;
+        }
         holds.clear();
         if (isEncrypted() && channel.pipeline().get("tls") instanceof SslHandler tls) {
             // The close below then waits for the peer's close_notify.
             tls.setCloseNotifyReadTimeoutMillis(millis);
         }
-        if (!isEncrypted() && channel instanceof DuplexChannel duplex && channel.isActive()) {
+        if (!isEncrypted()
+                && channel instanceof DuplexChannel duplex
+                && channel.isActive()
+                && !duplex.isInputShutdown()) {
             var _ = duplex.shutdownOutput();
             var _ = lane.loop.schedule(this::closeChannel, millis, TimeUnit.MILLISECONDS);
         } else {

@@ -1,36 +1,66 @@
 package io.penstock.broker.transport;
 
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
+import io.penstock.broker.memory.NodeMemory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * A lane for threads that are no event loop. Everything happens under its lock. What is not flushed explicitly is flushed
- * by a loop a millisecond later.
+ * The lane of a thread that is no event loop. Everything happens under its lock, which nobody else holds unless the
+ * thread forgets to flush: then a loop does it a millisecond later.
  */
 final class ThreadLane extends Lane {
     private static final long FLUSH_AFTER_MICROS = 1000;
 
-    final ReentrantLock lock = new ReentrantLock();
+    private final ReentrantLock lock = new ReentrantLock();
     private final EventLoop timer;
+
     /** Under the lock. */
     private boolean flushScheduled;
 
-    ThreadLane(int index, long seed, EventLoop timer) {
-        super(index, seed);
+    /** Whether the timer found the lane in use, so that its user has to flush. */
+    private volatile boolean overdue;
+
+    ThreadLane(int index, long seed, ByteBufAllocator allocator, NodeMemory memory, EventLoop timer) {
+        super(index, seed, allocator, memory);
         this.timer = timer;
+    }
+
+    void enter() {
+        lock.lock();
+    }
+
+    void leave() {
+        try {
+            if (overdue) {
+                flush();
+            }
+        } finally {
+            lock.unlock();
+        }
     }
 
     @Override
     void onTouched() {
-        if (!flushScheduled && !timer.isShuttingDown()) {
+        if (!flushScheduled) {
             flushScheduled = true;
+            scheduleFlush();
+        }
+    }
+
+    private void scheduleFlush() {
+        if (!timer.isShuttingDown()) {
             var _ = timer.schedule(this::flushLate, FLUSH_AFTER_MICROS, TimeUnit.MICROSECONDS);
         }
     }
 
     private void flushLate() {
-        lock.lock();
+        if (!lock.tryLock()) {
+            overdue = true;
+            scheduleFlush();
+            return;
+        }
         try {
             flushScheduled = false;
             flush();
@@ -40,5 +70,10 @@ final class ThreadLane extends Lane {
     }
 
     @Override
-    void onFlushed() {}
+    void onFlushed() {
+        overdue = false;
+    }
+
+    @Override
+    void checkTurn() {}
 }

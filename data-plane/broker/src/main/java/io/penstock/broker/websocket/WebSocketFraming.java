@@ -1,6 +1,7 @@
 package io.penstock.broker.websocket;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -13,14 +14,17 @@ import io.penstock.broker.ClosedReason;
 import io.penstock.broker.client.ClientConnection;
 import io.penstock.broker.context.NodeState;
 import io.penstock.broker.transport.ErrorText;
+import io.penstock.broker.transport.InputHandler;
+import io.penstock.broker.transport.Lane;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.zip.DataFormatException;
 
 /**
  * Between the socket and the protocol: inbound frames of any kind and size become a stream of bytes, outbound bytes become
  * binary frames. On the connection's loop.
  */
-public final class WebSocketFraming extends ChannelDuplexHandler implements WebSocketReader.Sink {
+public final class WebSocketFraming extends ChannelDuplexHandler implements WebSocketReader.Sink, InputHandler.Decoder {
     /** Browsers get small frames, so that none of them has to gather a large one. */
     static final int BROWSER_FRAME = 4096;
 
@@ -30,10 +34,19 @@ public final class WebSocketFraming extends ChannelDuplexHandler implements WebS
     /** What a client may send compressed before its login is judged, besides one message. */
     private static final int LOGIN_BYTES = 128 * 1024;
 
+    /** Compressed bytes that are read at once; they may grow a thousandfold. */
+    private static final int COMPRESSED_STEP = 512;
+
     private final ClientConnection connection;
     private final NodeState node;
     private final int maxFrame;
     private final WebSocketReader reader;
+    private final boolean mayCompress;
+
+    /** Frames that may be compressed and wait while parsing is stopped, so that they do not wait inflated. */
+    private final ArrayDeque<ByteBuf> backlog = new ArrayDeque<>(1);
+
+    private long backlogBytes;
     private ChannelHandlerContext own;
 
     /** Null until the client sends a compressed message. */
@@ -54,6 +67,7 @@ public final class WebSocketFraming extends ChannelDuplexHandler implements WebS
     WebSocketFraming(ClientConnection connection, NodeState node, int maxFrame, boolean masked, boolean compressed) {
         this.connection = connection;
         this.node = node;
+        this.mayCompress = compressed;
         this.maxFrame = maxFrame;
         this.reader = new WebSocketReader(this, masked, compressed);
     }
@@ -74,10 +88,45 @@ public final class WebSocketFraming extends ChannelDuplexHandler implements WebS
     public void channelRead(ChannelHandlerContext context, Object message) {
         try {
             if (message instanceof ByteBuf bytes && !connection.isClosing()) {
-                reader.read(bytes);
+                if (backlog.isEmpty()) {
+                    read(bytes);
+                }
+                if (bytes.isReadable() && !connection.isClosing() && !reader.hasEnded()) {
+                    backlogBytes += bytes.readableBytes();
+                    backlog.add(Unpooled.wrappedBuffer(ByteBufUtil.getBytes(bytes)));
+                }
             }
         } finally {
             ReferenceCountUtil.release(message);
+        }
+    }
+
+    private void read(ByteBuf bytes) {
+        if (!mayCompress) {
+            reader.read(bytes);
+            return;
+        }
+        int end = bytes.writerIndex();
+        while (bytes.readerIndex() < end && !connection.input().isStopped() && !reader.hasEnded()) {
+            reader.read(bytes.writerIndex(Math.min(end, bytes.readerIndex() + COMPRESSED_STEP)));
+            bytes.writerIndex(end);
+            connection.lane.spend(Lane.WORK_BETWEEN_CHECKS);
+        }
+    }
+
+    @Override
+    public long backlog() {
+        return backlogBytes;
+    }
+
+    @Override
+    public void resume() {
+        while (!backlog.isEmpty() && !connection.input().isStopped() && !reader.hasEnded()) {
+            ByteBuf first = backlog.peek();
+            read(first);
+            if (!first.isReadable()) {
+                backlogBytes -= backlog.poll().capacity();
+            }
         }
     }
 
@@ -149,7 +198,7 @@ public final class WebSocketFraming extends ChannelDuplexHandler implements WebS
     public void close(int status, String reason) {
         closeStatus = status;
         closeText = reason;
-        connection.input().peerClosed();
+        connection.input().afterInput(() -> connection.close(ClosedReason.CLIENT_CLOSED));
     }
 
     @Override
@@ -162,7 +211,7 @@ public final class WebSocketFraming extends ChannelDuplexHandler implements WebS
 
     private void end(ClosedReason reason) {
         reader.stop();
-        connection.close(reason);
+        connection.input().afterInput(() -> connection.close(reason));
     }
 
     @Override
@@ -200,6 +249,9 @@ public final class WebSocketFraming extends ChannelDuplexHandler implements WebS
                     REVOKED,
                     SLOW_CONSUMER_PENDING_BYTES,
                     SLOW_CONSUMER_WRITE_DEADLINE,
+                    SLOW_CONSUMER_NODE_MEMORY,
+                    SUBSCRIPTION_MEMORY_EXCEEDED,
+                    INPUT_MEMORY_EXCEEDED,
                     MAX_ACCOUNT_CONNECTIONS_EXCEEDED,
                     MAX_CONNECTIONS_EXCEEDED,
                     MAX_SUBSCRIPTIONS_EXCEEDED,

@@ -65,7 +65,7 @@ public final class WebSocketListener {
     }
 
     public void accept(Channel channel, LoopLane lane) {
-        ChannelSettings.apply(channel);
+        ChannelSettings.apply(channel, lane);
         WebSocketOptions options = shared.options().webSocket();
         ChannelPipeline pipeline = channel.pipeline();
         TlsContexts tls = shared.access().webSocketTls();
@@ -194,6 +194,7 @@ public final class WebSocketListener {
                     compressed);
             pipeline.addLast("framing", framing);
             pipeline.addLast("client", new ClientInput(connection));
+            connection.input().setDecoder(framing);
             connection.setFarewell(framing::writeClose);
             // The scheduled time-out keeps this handler, and with it the request, for a while.
             request = null;

@@ -81,6 +81,10 @@ final class WebSocketReader {
         stage = Stage.ENDED;
     }
 
+    boolean hasEnded() {
+        return stage == Stage.ENDED;
+    }
+
     /** Consumes the bytes, and unmasks them in place. */
     void read(ByteBuf bytes) {
         while (bytes.isReadable() && stage != Stage.ENDED) {

@@ -1,0 +1,88 @@
+package io.penstock.broker.client;
+
+import io.penstock.broker.Account;
+import io.penstock.broker.ClosedReason;
+import io.penstock.broker.ConnectRequest;
+import io.penstock.broker.Identity;
+import io.penstock.broker.memory.MemoryHolder;
+import io.penstock.broker.memory.MemoryShare;
+
+/** What one bound connection has charged to its account: itself, its subscriptions and its reply entries. On its loop. */
+final class SubscriptionMemory implements MemoryHolder {
+
+    /** The heap bytes of a connection with its channel, parser and session. */
+    private static final int CONNECTION_BYTES = 5 * 1024;
+
+    private final ClientConnection connection;
+
+    /** Null while the connection is not bound. */
+    private MemoryShare share;
+
+    /** The control plane and the operator must get in when the memory is used up. */
+    private boolean exempt;
+
+    /** Written by the loop. */
+    private volatile long charged;
+
+    SubscriptionMemory(ClientConnection connection) {
+        this.connection = connection;
+    }
+
+    /** Charges the connection itself; false when the account is refused more memory. */
+    boolean bind(Account account, Identity identity, ConnectRequest request) {
+        share = account.memory().subscriptions();
+        exempt = identity.management() || account.isSystem();
+        if (!exempt) {
+            share.add(this);
+        }
+        return tryCharge(CONNECTION_BYTES + 2L * (length(request.jwt()) + length(request.name())));
+    }
+
+    private static int length(String text) {
+        return text == null ? 0 : text.length();
+    }
+
+    boolean tryCharge(long bytes) {
+        if (share == null) {
+            return false;
+        }
+        if (exempt) {
+            share.charge(bytes);
+        } else if (!share.tryCharge(bytes)) {
+            return false;
+        }
+        charged += bytes;
+        return true;
+    }
+
+    void release(long bytes) {
+        if (share != null) {
+            charged -= bytes;
+            share.release(bytes);
+        }
+    }
+
+    /** Releases everything. */
+    void unbind() {
+        if (share != null) {
+            share.remove(this);
+            release(charged);
+            share = null;
+        }
+    }
+
+    @Override
+    public long held() {
+        return charged;
+    }
+
+    @Override
+    public void evict(Runnable done) {
+        connection.lane.loop.execute(() -> {
+            connection.closeWithReason(ClosedReason.SUBSCRIPTION_MEMORY_EXCEEDED);
+            // Its subscriptions leave the graph within the next turns, and nobody else must be cut off for them.
+            unbind();
+            done.run();
+        });
+    }
+}

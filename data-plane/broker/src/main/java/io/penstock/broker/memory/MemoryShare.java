@@ -1,0 +1,67 @@
+package io.penstock.broker.memory;
+
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** What one account holds of a {@link MemoryBudget}. Safe for use from any thread. */
+public final class MemoryShare {
+    private final MemoryBudget budget;
+    private final String owner;
+    private final AtomicLong held = new AtomicLong();
+    private final Set<MemoryHolder> holders = ConcurrentHashMap.newKeySet();
+
+    MemoryShare(MemoryBudget budget, String owner) {
+        this.budget = budget;
+        this.owner = owner;
+    }
+
+    /** Charges memory that cannot be refused. Above the limit, holders of the largest share are evicted. */
+    public void charge(long bytes) {
+        held.addAndGet(bytes);
+        budget.add(bytes);
+    }
+
+    /** Charges memory, unless the budget is nearly used up and this share is its largest. */
+    public boolean tryCharge(long bytes) {
+        if (budget.refuses(this, bytes)) {
+            return false;
+        }
+        charge(bytes);
+        return true;
+    }
+
+    public void release(long bytes) {
+        held.addAndGet(-bytes);
+        budget.subtract(bytes);
+    }
+
+    /** Whether half of the budget is used and this share is its largest, so that its account should slow down. */
+    public boolean isUnderPressure() {
+        return budget.presses(this);
+    }
+
+    public long held() {
+        return held.get();
+    }
+
+    public void add(MemoryHolder holder) {
+        holders.add(holder);
+    }
+
+    public void remove(MemoryHolder holder) {
+        holders.remove(holder);
+    }
+
+    String owner() {
+        return owner;
+    }
+
+    Set<MemoryHolder> holders() {
+        return holders;
+    }
+
+    void close() {
+        budget.forget(this);
+    }
+}

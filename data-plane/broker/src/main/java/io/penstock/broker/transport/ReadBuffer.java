@@ -1,0 +1,78 @@
+package io.penstock.broker.transport;
+
+import io.netty.buffer.ByteBuf;
+import io.penstock.protocol.InputSource;
+
+/**
+ * What was read from a socket, while it is parsed. Parsers work on an array, which is filled only as far as they need it,
+ * so large payloads go from the socket's buffer to their receivers directly. One for each loop.
+ */
+public final class ReadBuffer implements InputSource {
+
+    /** The most that is read from a socket at once. */
+    static final int CAPACITY = 256 * 1024;
+
+    private final byte[] array = new byte[CAPACITY];
+
+    /** Null between reads. */
+    private ByteBuf bytes;
+
+    private int base;
+    private int length;
+    private SharedBuffer shared;
+
+    /** Takes the next bytes of a buffer and returns their number. */
+    int open(ByteBuf read) {
+        bytes = read;
+        base = read.readerIndex();
+        length = Math.min(read.readableBytes(), CAPACITY);
+        return length;
+    }
+
+    void close() {
+        if (shared != null) {
+            shared.close();
+            shared = null;
+        }
+        bytes.readerIndex(base + length);
+        bytes = null;
+        length = 0;
+    }
+
+    byte[] array() {
+        return array;
+    }
+
+    ByteBuf bytes() {
+        return bytes;
+    }
+
+    /** The index in {@link #bytes} of the array's first byte. */
+    int base() {
+        return base;
+    }
+
+    SharedBuffer shared() {
+        if (shared == null) {
+            shared = new SharedBuffer(bytes.retain());
+        }
+        return shared;
+    }
+
+    /** A copy of everything from this position on. */
+    byte[] rest(int from) {
+        byte[] copy = new byte[length - from];
+        bytes.getBytes(base + from, copy);
+        return copy;
+    }
+
+    @Override
+    public boolean holds(byte[] parsed, int end) {
+        return parsed == array && end <= length;
+    }
+
+    @Override
+    public void load(int from, int to) {
+        bytes.getBytes(base + from, array, from, to - from);
+    }
+}
