@@ -6,7 +6,7 @@ import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.memory.AccountMemory;
 import io.penstock.broker.metering.MeterReading;
 import io.penstock.broker.metering.TrafficStats;
-import io.penstock.broker.ratelimit.RateLimitStats;
+import io.penstock.broker.ratelimit.AccountRateLimiter;
 import io.penstock.protocol.SubjectMappings;
 import java.util.Collection;
 
@@ -74,10 +74,8 @@ public interface Account {
     /** Its shares in the memory budgets of this node. */
     AccountMemory memory();
 
-    /** How rate limits have affected its connections to this node. */
-    default RateLimitStats rateLimitStats() {
-        return RateLimitStats.NONE;
-    }
+    /** Enforces the rates of {@link #limits} and of its users on this node. */
+    AccountRateLimiter rateLimiter();
 
     /** Its billable use of this node so far. */
     MeterReading metered();

@@ -39,6 +39,7 @@ public enum ClosedReason {
     KICKED("Kicked"),
     PROXY_NOT_TRUSTED("Proxy Not Trusted"),
     PROXY_REQUIRED("Proxy Required"),
+    CONNECT_RATE_EXCEEDED("Connect Rate Exceeded"),
     ACCOUNT_SUSPENDED("Account Suspended"),
     SLOW_CONSUMER_NODE_MEMORY("Slow Consumer (Node Memory)"),
     SUBSCRIPTION_MEMORY_EXCEEDED("Subscription Memory Exceeded"),

@@ -14,6 +14,7 @@ import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.memory.AccountMemory;
 import io.penstock.broker.metering.MeterReading;
 import io.penstock.broker.metering.TrafficStats;
+import io.penstock.broker.ratelimit.AccountRateLimiter;
 import io.penstock.broker.route.WireName;
 import io.penstock.broker.routing.AccountLane;
 import io.penstock.broker.routing.InterestAnnouncer;
@@ -35,6 +36,7 @@ import java.util.concurrent.atomic.LongAdder;
 public final class LocalAccount implements RoutingAccount {
 
     private final AccountContext context;
+    private final AccountRateLimiter rateLimiter = new AccountRateLimiter();
     private final String name;
     private final byte[] routePrefix;
     private final AccountMemory memory;
@@ -119,7 +121,13 @@ public final class LocalAccount implements RoutingAccount {
     }
 
     @Override
+    public AccountRateLimiter rateLimiter() {
+        return rateLimiter;
+    }
+
+    @Override
     public void updateLimits(AccountLimits changed) {
+        rateLimiter.update(changed.rates(), System.nanoTime());
         limits = changed;
         connections.all().forEach(BoundConnection::accountLimitsChanged);
         closeExcess();

@@ -6,6 +6,7 @@ import io.penstock.broker.ClosedReason;
 import io.penstock.broker.ConnectRequest;
 import io.penstock.broker.ConnectionInfo;
 import io.penstock.broker.ConnectionType;
+import io.penstock.broker.ratelimit.ConnectDecision;
 import io.penstock.broker.resolver.AccountDirectory;
 import io.penstock.broker.resolver.LoadedAccount;
 import io.penstock.claims.InvalidTokenException;
@@ -158,8 +159,20 @@ final class OperatorAuthenticator implements Authenticator {
         }
     }
 
+    /** Verifying signatures for one account's flood of connects would hold up the connects of all others. */
+    private static ConnectDecision.Refused refuseEarly(UserClaims user, LoadedAccount account) throws RefusedException {
+        if (!account.claims().maySignUsers(user.issuer()) || UserVerifier.isManagement(user, account.claims())) {
+            return null;
+        }
+        return account.account().rateLimiter().refuseEarly(user.subject(), UserVerifier.rates(user), System.nanoTime());
+    }
+
     private AuthResult finish(Token token, LoadedAccount account, ConnectRequest request, ConnectionInfo connection) {
         try {
+            ConnectDecision.Refused refused = refuseEarly(token.claims(), account);
+            if (refused != null) {
+                return new AuthResult.Rejected(refused.error(), ClosedReason.CONNECT_RATE_EXCEEDED, refused.error());
+            }
             return verifier.admit(token.claims(), token.jwt(), account, request, connection, clock.instant());
         } catch (RefusedException e) {
             return AuthResult.violation(e.getMessage());

@@ -161,7 +161,7 @@ final class UserVerifier {
         return new AuthResult.Accepted(account.account(), identity, permissions, bounds);
     }
 
-    private static RateLimits rates(UserClaims claims) throws RefusedException {
+    static RateLimits rates(UserClaims claims) throws RefusedException {
         try {
             return RateLimits.fromTags(claims.tags());
         } catch (IllegalArgumentException e) {
@@ -169,7 +169,7 @@ final class UserVerifier {
         }
     }
 
-    private static boolean isManagement(UserClaims user, AccountClaims account) {
+    static boolean isManagement(UserClaims user, AccountClaims account) {
         return account.signingKey(user.issuer())
                 .map(SigningKey::scope)
                 .filter(scope -> Management.ROLE.equals(scope.role()))

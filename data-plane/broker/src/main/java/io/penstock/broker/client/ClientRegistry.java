@@ -1,6 +1,7 @@
 package io.penstock.broker.client;
 
 import io.netty.channel.EventLoop;
+import io.penstock.broker.Account;
 import io.penstock.broker.AuthResult;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.Connection;
@@ -10,6 +11,7 @@ import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.context.EventListeners;
 import io.penstock.broker.context.NodeState;
 import io.penstock.broker.options.BrokerOptions;
+import io.penstock.broker.ratelimit.RateLimit;
 import io.penstock.broker.transport.ErrorText;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,6 +73,11 @@ public final class ClientRegistry {
         counters.authenticationErrors.increment();
         connection.log("authentication failed: {}", rejected.detail());
         events.tell(listener -> listener.authenticationFailed(connection, rejected.reason(), rejected.detail()));
+    }
+
+    void rateLimited(Account account, ClientConnection connection, RateLimit limit) {
+        LOG.info("cid:{} of account {} is rate limited: {}", connection.id(), account.name(), limit.describe());
+        events.tell(listener -> listener.rateLimited(account, connection, limit));
     }
 
     void slowConsumer(ClientConnection connection, ClosedReason reason) {

@@ -17,6 +17,7 @@ import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.routing.SubscriptionEntry;
 import io.penstock.broker.transport.ErrorText;
 import io.penstock.broker.transport.Lane;
+import io.penstock.broker.transport.Slice;
 import io.penstock.protocol.ParseFailure;
 import io.penstock.protocol.ProtocolParser;
 import io.penstock.protocol.ProtocolSink;
@@ -53,6 +54,7 @@ public final class ClientSession implements ProtocolSink {
     private final ProtocolParser parser;
     private final ConnectionSubscriptions subscriptions;
     private final Publisher publisher;
+    private final RateThrottle throttle;
 
     private Stage stage = Stage.NEW;
     private ScheduledFuture<?> authTimer;
@@ -75,7 +77,8 @@ public final class ClientSession implements ProtocolSink {
         this.maxPayload = context.options().maxPayload();
         this.parser = new ProtocolParser(this, context.options().maxControlLine(), maxPayload);
         this.subscriptions = new ConnectionSubscriptions(connection);
-        this.publisher = new Publisher(connection);
+        this.publisher = new Publisher(connection, this::mapped);
+        this.throttle = new RateThrottle(connection, parser, publisher::publish);
         parser.setAwaitingConnect(true);
     }
 
@@ -191,7 +194,9 @@ public final class ClientSession implements ProtocolSink {
     }
 
     private void refuse(AuthResult.Rejected rejected) {
-        context.clients().authenticationFailed(connection, rejected);
+        if (rejected.reason() != ClosedReason.CONNECT_RATE_EXCEEDED) {
+            context.clients().authenticationFailed(connection, rejected);
+        }
         connection.close(rejected.reason(), rejected.error());
     }
 
@@ -199,6 +204,9 @@ public final class ClientSession implements ProtocolSink {
         LocalAccount bound = (LocalAccount) accepted.account();
         identity = accepted.identity();
         connection.setLabel(ConnectionLabel.of(connection.info(), request, bound, identity));
+        if (!throttle.admitConnect(bound, accepted.limits().rates())) {
+            return;
+        }
         if (!connection.memory.bind(bound, identity, request)) {
             connection.close(ClosedReason.SUBSCRIPTION_MEMORY_EXCEEDED, ErrorText.ACCOUNT_CONNECTIONS);
             return;
@@ -291,7 +299,16 @@ public final class ClientSession implements ProtocolSink {
 
     @Override
     public void onPublish(ProtocolParser message, byte[] bytes) {
-        publisher.publish(message, bytes);
+        throttle.publish(bytes);
+    }
+
+    private void mapped(Slice subject) {
+        throttle.mapped(subject);
+    }
+
+    /** Bytes of a message that waits for a rate limit. */
+    int heldBytes() {
+        return throttle.heldBytes();
     }
 
     @Override
@@ -351,6 +368,7 @@ public final class ClientSession implements ProtocolSink {
         subscriptions.setMax(lowest(most, serverSubscriptions == 0 ? -1 : serverSubscriptions));
         parser.setMaxControlLine(context.options().maxControlLine());
         parser.setMaxPayload((int) payload);
+        throttle.refresh(limits.rates());
         boolean changed = payload != maxPayload;
         maxPayload = (int) payload;
         if (changed && announce) {
@@ -385,6 +403,7 @@ public final class ClientSession implements ProtocolSink {
         LocalAccount bound = account;
         if (bound != null) {
             subscriptions.removeAll();
+            throttle.close();
             publisher.unbind();
             connection.memory.unbind();
             bound.release(connection);
@@ -395,6 +414,7 @@ public final class ClientSession implements ProtocolSink {
     /** Ends everything; the connection's own list of subscriptions is kept for those who look at closed ones. */
     void stop() {
         stage = Stage.ENDED;
+        throttle.close();
         parser.stop();
         if (authTimer != null) {
             authTimer.cancel(false);

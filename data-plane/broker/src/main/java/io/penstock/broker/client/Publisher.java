@@ -21,6 +21,7 @@ import io.penstock.protocol.SubjectMappings;
 import io.penstock.protocol.Subjects;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The way of a client's message into its account: mapping, permissions, routing, "no responders". On the loop. */
 final class Publisher {
@@ -38,6 +39,7 @@ final class Publisher {
     private final LoopLane lane;
     private final Router router;
     private final Origin origin;
+    private final Consumer<Slice> onMapped;
 
     private LocalAccount account;
     private AccountLane counters;
@@ -48,7 +50,9 @@ final class Publisher {
     private long messages;
     private long bytes;
 
-    Publisher(ClientConnection connection) {
+    /** @param onMapped hears the new subject of each message that a mapping changes */
+    Publisher(ClientConnection connection, Consumer<Slice> onMapped) {
+        this.onMapped = onMapped;
         this.connection = connection;
         this.lane = connection.lane;
         this.router = connection.context.routers().of(lane);
@@ -190,6 +194,7 @@ final class Publisher {
         }
         if (!mapped.equals(subject)) {
             message.setSubject(mapped);
+            onMapped.accept(message.subjectSlice());
         }
         return true;
     }

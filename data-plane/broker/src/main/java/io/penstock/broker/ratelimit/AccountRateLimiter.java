@@ -3,6 +3,7 @@ package io.penstock.broker.ratelimit;
 import io.penstock.claims.RateLimits;
 import java.util.Collections;
 import java.util.EnumMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
@@ -52,10 +53,26 @@ public final class AccountRateLimiter {
         return waitOf(ofUser) > waitOf(ofAccount) ? ofUser : ofAccount;
     }
 
-    private static ConnectDecision connect(TokenBucket bucket, long now) {
+    /** Refuses a connect that is not yet authenticated if {@link #connect} would; else returns null. Uses no token. */
+    public ConnectDecision.Refused refuseEarly(String user, RateLimits userLimits, long now) {
+        for (Buckets scope : List.of(users.find(user, userLimits), buckets)) {
+            TokenBucket bucket = scope.of(Rate.CONNECTS);
+            if (bucket != null && bucket.waitFor(1, now) > LONGEST_CONNECT_WAIT) {
+                return refuse(bucket);
+            }
+        }
+        return null;
+    }
+
+    private synchronized ConnectDecision.Refused refuse(TokenBucket bucket) {
+        refusedConnects++;
+        return new ConnectDecision.Refused(bucket.limit());
+    }
+
+    private ConnectDecision connect(TokenBucket bucket, long now) {
         long wait = bucket.reserve(1, now, LONGEST_CONNECT_WAIT);
         if (wait == TokenBucket.REFUSED) {
-            return new ConnectDecision.Refused(bucket.limit());
+            return refuse(bucket);
         }
         return wait == 0 ? new ConnectDecision.Admitted() : new ConnectDecision.Delayed(bucket.limit(), wait);
     }
@@ -79,19 +96,12 @@ public final class AccountRateLimiter {
         return limiter == null ? buckets == Buckets.NONE && userLimits.unlimited() : limiter.uses(buckets, userLimits);
     }
 
-    /** Counts a wait, and returns whether an advisory is due. */
-    public synchronized boolean recordDelay(Rate rate, long nanos, long now) {
+    public synchronized void recordDelay(Rate rate, long nanos) {
         delays.put(rate, delays.getOrDefault(rate, RateLimitStats.Delays.NONE).plus(nanos));
-        return isAdvisoryDue(rate, now);
     }
 
-    /** Counts a refused connection, and returns whether an advisory is due. */
-    public synchronized boolean recordRefusal(long now) {
-        refusedConnects++;
-        return isAdvisoryDue(Rate.CONNECTS, now);
-    }
-
-    private boolean isAdvisoryDue(Rate rate, long now) {
+    /** True at most every ten seconds for one rate. */
+    public synchronized boolean isAdvisoryDue(Rate rate, long now) {
         Long last = lastAdvisory.get(rate);
         if (last != null && now - last < ADVISORY_INTERVAL) {
             return false;

@@ -9,5 +9,10 @@ public sealed interface ConnectDecision {
     record Delayed(RateLimit cause, long nanos) implements ConnectDecision {}
 
     /** It would have to wait too long. */
-    record Refused(RateLimit cause) implements ConnectDecision {}
+    record Refused(RateLimit cause) implements ConnectDecision {
+        /** What the client is told. */
+        public String error() {
+            return "Connect Rate Exceeded: " + cause.describe();
+        }
+    }
 }

@@ -3,14 +3,14 @@ package io.penstock.broker.ratelimit;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/** Which rates a published message counts against. */
+/** Which rates a published message counts against, the cheapest kind first. */
 public enum PublishKind {
+    /** Counts against {@link Rate#ACKS} alone, so that consuming does not use up the rate of publishing. */
+    ACK,
     /** Counts as a message and its bytes. */
     MESSAGE,
     /** Counts as an API call too. */
-    API_CALL,
-    /** Counts against {@link Rate#ACKS} alone, so that consuming does not use up the rate of publishing. */
-    ACK;
+    API_CALL;
 
     /** Anything larger counts as a message, so that acknowledgements cannot carry data past the limits. */
     private static final int LARGEST_ACK_BYTES = 256;

@@ -51,6 +51,11 @@ final class TokenBucket {
         }
     }
 
+    /** The wait that a reservation would get. */
+    long waitFor(long tokens, long now) {
+        return Math.max(Math.max(fullAt.get() - now, 0) + cost(tokens) - SECOND, 0);
+    }
+
     /** Takes back a reservation that was not used. */
     void refund(long tokens) {
         fullAt.addAndGet(-cost(tokens));

@@ -41,6 +41,11 @@ final class UserBuckets {
         entries.get(new Key(user, limits)).connections--;
     }
 
+    synchronized Buckets find(String user, RateLimits limits) {
+        Entry entry = entries.get(new Key(user, limits));
+        return entry == null ? Buckets.NONE : entry.buckets;
+    }
+
     synchronized int size() {
         return entries.size();
     }

@@ -126,7 +126,7 @@ public final class AccountReports {
     }
 
     private static void putRateLimits(ObjectNode detail, Account account) {
-        RateLimitStats stats = account.rateLimitStats();
+        RateLimitStats stats = account.rateLimiter().stats();
         for (Rate rate : Rate.values()) {
             long limit = rate.in(account.limits().rates());
             RateLimitStats.Delays delays = stats.delays().getOrDefault(rate, RateLimitStats.Delays.NONE);

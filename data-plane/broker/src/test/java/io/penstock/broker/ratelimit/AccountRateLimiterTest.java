@@ -177,6 +177,9 @@ class AccountRateLimiterTest {
         for (int i = 0; i < 100; i++) {
             assertThat(account.connect("a", ofUser, START)).isEqualTo(new ConnectDecision.Refused(limit));
         }
+        assertThat(account.refuseEarly("b", RateLimits.NONE, START)).isEqualTo(new ConnectDecision.Refused(limit));
+        assertThat(account.refuseEarly("a", ofUser, START + SECOND)).isNull();
+        assertThat(account.stats().refusedConnects()).isEqualTo(101);
         assertThat(account.connect("a", ofUser, START + 2 * SECOND)).isEqualTo(new ConnectDecision.Admitted());
     }
 
@@ -192,12 +195,11 @@ class AccountRateLimiterTest {
 
     @Test
     void anAdvisoryIsDueEveryTenSecondsForEachRate() {
-        assertThat(account.recordDelay(Rate.MESSAGES, 5, START)).isTrue();
-        assertThat(account.recordDelay(Rate.MESSAGES, 5, START + 10 * SECOND - 1))
+        assertThat(account.isAdvisoryDue(Rate.MESSAGES, START)).isTrue();
+        assertThat(account.isAdvisoryDue(Rate.MESSAGES, START + 10 * SECOND - 1))
                 .isFalse();
-        assertThat(account.recordRefusal(START)).isTrue();
-        assertThat(account.recordDelay(Rate.MESSAGES, 5, START + 10 * SECOND)).isTrue();
-        assertThat(account.stats().delays()).containsEntry(Rate.MESSAGES, new RateLimitStats.Delays(3, 15));
+        assertThat(account.isAdvisoryDue(Rate.CONNECTS, START)).isTrue();
+        assertThat(account.isAdvisoryDue(Rate.MESSAGES, START + 10 * SECOND)).isTrue();
     }
 
     @Test

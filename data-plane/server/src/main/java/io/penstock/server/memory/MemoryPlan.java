@@ -28,17 +28,17 @@ public record MemoryPlan(long limit, long heap, long direct) {
 
     /** Heap for memory streams, consumers, message ids and pending sets. */
     public long jetStream() {
-        return share(40, 52);
+        return share(36, 52);
     }
 
     /** Heap for the cached pages of file streams' indexes. */
     public long index() {
-        return share(15, 8);
+        return share(12, 8);
     }
 
-    /** Heap for subscriptions and what routing keeps for them. */
+    /** Heap for connections and subscriptions. The broker takes half as much again for its caches. */
     public long subscriptions() {
-        return share(6, 5);
+        return share(8, 4);
     }
 
     /** Heap for messages that have arrived in part, and for input that waits. */

@@ -8,6 +8,7 @@ import io.penstock.broker.ratelimit.Rate;
 import io.penstock.broker.ratelimit.RateLimitStats;
 import io.penstock.claims.RateLimits;
 import io.penstock.jetstream.StorageFigures;
+import io.penstock.server.memory.MemoryPlan;
 import io.penstock.server.metering.MeteringFigures;
 import io.penstock.server.metrics.Scrape;
 
@@ -17,6 +18,7 @@ final class Metrics {
 
     private final Source source;
     private final Scrape scrape = new Scrape();
+    private final MemoryMetrics memory = new MemoryMetrics(scrape);
 
     private Metrics(Source source) {
         this.source = source;
@@ -34,7 +36,7 @@ final class Metrics {
         if (metering != null) {
             metrics.metering(metering);
         }
-        metrics.runtime();
+        metrics.process();
         return metrics.scrape.text();
     }
 
@@ -113,7 +115,7 @@ final class Metrics {
 
     /** Accounts that no rate limit concerns have no samples. */
     private void rateLimits(Account account) {
-        RateLimitStats stats = account.rateLimitStats();
+        RateLimitStats stats = account.rateLimiter().stats();
         for (Rate rate : Rate.values()) {
             String[] labels = {"account", account.name(), "rate", rate.text()};
             long limit = rate.in(account.limits().rates());
@@ -194,15 +196,13 @@ final class Metrics {
                 figures.scrub().endedSeconds());
     }
 
-    private void runtime() {
-        Runtime runtime = Runtime.getRuntime();
-        gauge("penstock_process_resident_bytes", "Memory of the process.", ProcessFigures.residentBytes());
+    private void process() {
         scrape.seconds(
                 "penstock_process_cpu_seconds",
                 "Processor time.",
                 ProcessFigures.cpuTime().toNanos());
-        gauge("penstock_heap_used_bytes", "Java heap in use.", runtime.totalMemory() - runtime.freeMemory());
-        gauge("penstock_heap_limit_bytes", "Largest Java heap.", runtime.maxMemory());
+        memory.process(MemoryPlan.ofThisProcess());
+        memory.broker(source.broker());
     }
 
     private void gauge(String name, String help, long value, String... labels) {

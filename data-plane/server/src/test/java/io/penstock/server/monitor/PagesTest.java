@@ -223,4 +223,15 @@ class PagesTest {
                     .endsWith("# EOF\n");
         }
     }
+
+    @Test
+    void showsWhatAnAccountHoldsOfTheMemoryBudgets() throws Exception {
+        try (Socket _ = connect("a", "SUB x 1\r\n")) {
+            assertThat(Metrics.of(new TestingSource(broker, access.reports(), optionsOf(), true)))
+                    .contains("penstock_memory_budget_bytes{budget=\"input\"} "
+                            + broker.options().maxInputMemory())
+                    .contains("penstock_memory_refusals_total{budget=\"subscriptions\"} 0\n")
+                    .containsPattern("penstock_account_memory_bytes\\{account=\"A\",budget=\"subscriptions\"} [1-9]");
+        }
+    }
 }

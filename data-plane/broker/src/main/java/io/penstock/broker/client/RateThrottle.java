@@ -1,0 +1,171 @@
+package io.penstock.broker.client;
+
+import io.netty.util.concurrent.ScheduledFuture;
+import io.penstock.broker.Account;
+import io.penstock.broker.ClosedReason;
+import io.penstock.broker.internal.ReadPause;
+import io.penstock.broker.ratelimit.AccountRateLimiter;
+import io.penstock.broker.ratelimit.ConnectDecision;
+import io.penstock.broker.ratelimit.PublishKind;
+import io.penstock.broker.ratelimit.PublishLimiter;
+import io.penstock.broker.ratelimit.RateLimit;
+import io.penstock.broker.transport.Slice;
+import io.penstock.claims.RateLimits;
+import io.penstock.protocol.ProtocolParser;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+
+/**
+ * Holds one connection to the rate limits of its account and user. A message above a rate is kept, and the input is
+ * paused, until the message is due. Management connections are exempt. On the connection's loop.
+ */
+final class RateThrottle {
+    /** A pause costs system calls. Tokens build up meanwhile, so a longer pause does not lower the rate. */
+    private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private final ClientConnection connection;
+    private final ProtocolParser parser;
+    private final BiConsumer<ProtocolParser, byte[]> publisher;
+
+    private Account account;
+
+    /** Null while nothing limits the connection. */
+    private PublishLimiter limiter;
+
+    /** Of the last message. */
+    private PublishKind kind;
+
+    /** The message that waits, which the parser still describes; else null. */
+    private byte[] held;
+
+    /** Both are null unless the connection waits. */
+    private ReadPause pause;
+
+    private ScheduledFuture<?> timer;
+
+    RateThrottle(ClientConnection connection, ProtocolParser parser, BiConsumer<ProtocolParser, byte[]> publisher) {
+        this.connection = connection;
+        this.parser = parser;
+        this.publisher = publisher;
+    }
+
+    /** Counts an authenticated connect and delays it if need be. Returns false after closing a refused connection. */
+    boolean admitConnect(Account to, RateLimits ofUser) {
+        if (connection.identity().management()) {
+            return true;
+        }
+        account = to;
+        long now = System.nanoTime();
+        switch (to.rateLimiter().connect(connection.identity().user(), ofUser, now)) {
+            case ConnectDecision.Admitted _ -> {}
+            case ConnectDecision.Delayed delayed -> waitFor(delayed.nanos(), delayed.cause(), now);
+            case ConnectDecision.Refused refused -> {
+                if (to.rateLimiter().isAdvisoryDue(refused.cause().rate(), now)) {
+                    connection.context.clients().rateLimited(to, connection, refused.cause());
+                }
+                connection.close(ClosedReason.CONNECT_RATE_EXCEEDED, refused.error());
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Takes over the limits in force. A message that waits is judged by them anew. */
+    void refresh(RateLimits ofUser) {
+        if (account == null || account.rateLimiter().isCurrent(limiter, ofUser)) {
+            return;
+        }
+        closeLimiter();
+        long now = System.nanoTime();
+        limiter = account.rateLimiter().open(connection.identity().user(), ofUser, now);
+        if (held != null) {
+            schedule(limiter == null ? 0 : limiter.acquire(kind, parser.contentLength(), now));
+        }
+    }
+
+    /** Publishes the message that the parser reports, at once or when it is due. */
+    void publish(byte[] bytes) {
+        if (limiter != null) {
+            long now = connection.lane.now();
+            kind = PublishKind.of(bytes, parser.subjectOffset(), parser.subjectLength(), parser.contentLength());
+            long wait = limiter.acquire(kind, parser.contentLength(), now);
+            if (wait > 0) {
+                held = parser.keepMessage(bytes);
+                waitFor(wait, limiter.cause(), now);
+                return;
+            }
+        }
+        publisher.accept(parser, bytes);
+    }
+
+    /** Counts the current message again if a mapping made it one of a costlier kind; the next operation then waits. */
+    void mapped(Slice subject) {
+        if (limiter == null) {
+            return;
+        }
+        int size = parser.contentLength();
+        PublishKind mapped = PublishKind.of(subject.bytes(), subject.offset(), subject.length(), size);
+        if (mapped.compareTo(kind) > 0) {
+            long now = connection.lane.now();
+            long wait = limiter.acquire(mapped, size, now);
+            if (wait > 0) {
+                waitFor(wait, limiter.cause(), now);
+            }
+        }
+    }
+
+    private void waitFor(long nanos, RateLimit cause, long now) {
+        pause = connection.pauseInput();
+        schedule(nanos);
+        AccountRateLimiter rates = account.rateLimiter();
+        rates.recordDelay(cause.rate(), Math.max(nanos, SHORTEST_PAUSE_NANOS));
+        if (rates.isAdvisoryDue(cause.rate(), now)) {
+            connection.context.clients().rateLimited(account, connection, cause);
+        }
+    }
+
+    private void schedule(long nanos) {
+        if (timer != null) {
+            timer.cancel(false);
+        }
+        timer = connection.lane.loop.schedule(
+                this::endWait, Math.max(nanos, SHORTEST_PAUSE_NANOS), TimeUnit.NANOSECONDS);
+    }
+
+    private void endWait() {
+        ReadPause ended = pause;
+        byte[] message = held;
+        pause = null;
+        timer = null;
+        held = null;
+        if (message != null) {
+            connection.inBurst(() -> publisher.accept(parser, message));
+        }
+        ended.resume();
+    }
+
+    int heldBytes() {
+        return held == null ? 0 : held.length;
+    }
+
+    /** The connection ends or leaves its account. */
+    void close() {
+        closeLimiter();
+        account = null;
+        held = null;
+        if (timer != null) {
+            timer.cancel(false);
+            endWait();
+        }
+    }
+
+    private void closeLimiter() {
+        if (limiter != null) {
+            if (held != null) {
+                limiter.refund();
+            }
+            limiter.close();
+            limiter = null;
+        }
+    }
+}
