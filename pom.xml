@@ -83,7 +83,7 @@
     <!-- Most tests are over before the optimising compiler has paid for the core it takes; simulations empty this. -->
     <test.jit.args>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jit.args>
     <!-- Extra JVM arguments of the tests; modules may set their own. -->
-    <test.jvm.args>-XX:+EnableDynamicAgentLoading -Xshare:auto --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
+    <test.jvm.args>-Dpenstock.jetstream.loops=3 -XX:+EnableDynamicAgentLoading -Xshare:auto --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.args>
   </properties>
 
   <dependencyManagement>

@@ -19,6 +19,9 @@ import org.slf4j.LoggerFactory;
 public final class ThreadedGroupLoop implements GroupLoop, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ThreadedGroupLoop.class);
 
+    /** All loops share one steady clock, so that a time taken on one can be compared on another. */
+    private static final long STARTED = System.nanoTime();
+
     /** Tasks run in a row before timers are looked at again. */
     private static final int TASKS_PER_TURN = 256;
 
@@ -27,7 +30,7 @@ public final class ThreadedGroupLoop implements GroupLoop, AutoCloseable {
 
     private final ConcurrentLinkedQueue<Runnable> tasks = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean asleep = new AtomicBoolean();
-    private final long started = System.nanoTime();
+
     private final Clock clock;
     private final LongConsumer turns;
     private final Thread thread;
@@ -104,7 +107,7 @@ public final class ThreadedGroupLoop implements GroupLoop, AutoCloseable {
 
     @Override
     public long steady() {
-        return System.nanoTime() - started;
+        return System.nanoTime() - STARTED;
     }
 
     @Override

@@ -4,36 +4,39 @@ import io.penstock.broker.internal.AccountListener;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.broker.internal.JetStreamLimits;
-import io.penstock.consensus.CheckpointPolicy;
 import io.penstock.consensus.RaftEngine;
 import io.penstock.consensus.ReplicatedLog;
-import io.penstock.jetstream.account.Restrictions;
+import io.penstock.jetstream.account.Account;
+import io.penstock.jetstream.account.MemoryLedger;
 import io.penstock.jetstream.api.JsApi;
-import io.penstock.jetstream.api.catalog.AccountPurge;
+import io.penstock.jetstream.api.catalog.StandaloneCatalog;
+import io.penstock.jetstream.backup.Sessions;
 import io.penstock.jetstream.backup.Staging;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.host.ClusterMember;
+import io.penstock.jetstream.host.DroppedPublishes;
 import io.penstock.jetstream.host.GroupHost;
-import io.penstock.jetstream.host.HostedAccount;
-import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.node.DiskRoom;
+import io.penstock.jetstream.node.NodeLoops;
 import io.penstock.jetstream.node.NodeStorage;
 import io.penstock.jetstream.node.PlacementGroups;
-import io.penstock.jetstream.node.Reports;
 import io.penstock.jetstream.node.Scrubber;
 import io.penstock.jetstream.repair.RepairCounts;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.store.StoreDirectory;
-import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,45 +49,50 @@ public final class JetStream implements AutoCloseable {
     private static final long SETTLE_SECONDS = 2;
 
     private final JetStreamOptions options;
+    private final NodeLoops loops;
+    private final GroupHosts hosts;
     private final NodeStorage storage;
-    private final GroupHost host;
 
-    /** The three of a cluster; null on a node alone. */
+    /** Null in a cluster. */
+    private final StandaloneCatalog catalog;
+
+    /** These two are null on a node alone. */
     private final RaftEngine raft;
 
-    private final PlacementGroups groups;
     private final ClusterMember member;
+
+    /** The placement groups of each group loop; empty on a node alone. */
+    private final Map<GroupHost, PlacementGroups> groups = new LinkedHashMap<>();
+
     private Scrubber scrubber;
 
     /** Hears the system account; null in a cluster. */
     private volatile InternalSubscription purges;
 
-    private JetStream(JetStreamOptions options, ClusterJoin join) {
+    private JetStream(JetStreamOptions options, ClusterJoin join, NodeLoops loops) {
         this.options = options;
-        this.storage = new NodeStorage(options, join != null);
-        this.host = new GroupHost(storage.loop, options, new Random(), new JsApi(options));
+        this.loops = loops;
+        Sessions sessions = new Sessions();
+        this.hosts = new GroupHosts(
+                loops.all(), options, new Random(), join != null, loops.pool(), () -> new JsApi(options, sessions));
+        this.storage = new NodeStorage(options, hosts);
         if (join == null) {
             raft = null;
-            groups = null;
             member = null;
+            catalog = new StandaloneCatalog(hosts);
+            hosts.catalog(catalog);
             return;
         }
-        Path directory = options.storeDirectory();
+        catalog = null;
         // Votes are cast for the others' sake, wherever the directory is.
-        raft = join.raft(storage.journal, options.disk(), directory.resolve("raft"));
-        groups = new PlacementGroups(
-                host,
-                raft,
-                storage.disk,
-                directory.resolve("groups"),
-                storage.journal::writtenBytes,
-                CheckpointPolicy.DEFAULT,
-                storage.events,
-                storage.room);
-        member = join.member(host, groups, raft);
-        host.join(member, member);
+        raft = join.raft(
+                storage.journal, options.disk(), options.storeDirectory().resolve("raft"));
+        hosts.all().forEach(host -> groups.put(host, storage.placementGroups(host, raft)));
+        member = join.member(hosts.control(), groups.get(hosts.control()), raft);
+        hosts.control().join(member);
+        hosts.catalog(member);
         storage.alsoHurry(() -> {
-            var _ = groups.checkpoint();
+            var _ = checkpointGroups();
             member.checkpoint();
         });
         storage.whenGone(() -> {
@@ -109,7 +117,15 @@ public final class JetStream implements AutoCloseable {
      * @param join what makes this node a member
      */
     public static JetStream start(JetStreamOptions options, ClusterJoin join, Consumer<AccountListener> accounts) {
-        JetStream jetStream = new JetStream(options, join);
+        NodeLoops loops = new NodeLoops(
+                join == null ? options.loops() : 0, options.latencies().loopTurn());
+        JetStream jetStream;
+        try {
+            jetStream = new JetStream(options, join, loops);
+        } catch (RuntimeException e) {
+            loops.close();
+            throw e;
+        }
         jetStream.begin();
         jetStream.scrubber = Scrubber.start(jetStream::directories);
         accounts.accept(jetStream.new Listener());
@@ -119,16 +135,8 @@ public final class JetStream implements AutoCloseable {
     private void begin() {
         Staging.clear(storage.disk, options.storeDirectory());
         try {
-            onLoop(() -> {
-                        HostedGroup solo = host.open(GroupHost.SOLO, storage.log, storage.stores, storage.parts);
-                        storage.damage.of(solo);
-                        solo.start();
-                        if (member != null) {
-                            member.start();
-                            host.serve();
-                        }
-                        return true;
-                    })
+            storage.recover()
+                    .thenRunAsync(this::joinCluster, hosts.control().loop())
                     .get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -142,21 +150,22 @@ public final class JetStream implements AutoCloseable {
         }
     }
 
+    private void joinCluster() {
+        if (member != null) {
+            member.start();
+            hosts.serve();
+        }
+    }
+
     private List<StoreDirectory> directories() {
-        return ask(
-                () -> {
-                    List<StoreDirectory> all = new ArrayList<>(List.of(storage.stores));
-                    if (groups != null) {
-                        all.addAll(groups.directories());
-                    }
-                    return all;
-                },
-                List.of());
+        List<StoreDirectory> all = new ArrayList<>(storage.directories());
+        groups.forEach((host, ofLoop) -> all.addAll(await(host.ask(own -> ofLoop.directories()), List.of())));
+        return all;
     }
 
     /** How the files of this node fare. Never waits. */
     public StorageFigures storage() {
-        RepairCounts repairs = host.repairCounts();
+        RepairCounts repairs = hosts.repairCounts();
         DiskRoom room = storage.room;
         return new StorageFigures(
                 room.free(),
@@ -175,21 +184,14 @@ public final class JetStream implements AutoCloseable {
                 scrubber.figures());
     }
 
-    private <T> CompletableFuture<T> onLoop(Supplier<T> work) {
-        CompletableFuture<T> done = new CompletableFuture<>();
-        storage.loop.execute(() -> {
-            try {
-                done.complete(work.get());
-            } catch (RuntimeException e) {
-                done.completeExceptionally(e);
-            }
-        });
-        return done;
+    /** What JetStream holds of the heap. Never waits. */
+    public MemoryLedger memory() {
+        return hosts.accounts().memory();
     }
 
-    private <T> T ask(Supplier<T> work, T otherwise) {
+    private static <T> T await(CompletableFuture<T> answer, T otherwise) {
         try {
-            return onLoop(work).get(ANSWER_SECONDS, TimeUnit.SECONDS);
+            return answer.get(ANSWER_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return otherwise;
@@ -201,7 +203,7 @@ public final class JetStream implements AutoCloseable {
 
     /** Answers the system account's requests on a server outside a cluster. */
     public void serveSystem(InternalClient system) {
-        purges = new AccountPurge(host, storage.parts, system).serve();
+        purges = catalog.serveSystem(system);
     }
 
     public JetStreamOptions options() {
@@ -210,42 +212,60 @@ public final class JetStream implements AutoCloseable {
 
     /** What is stored and used, with each account's streams and consumers; takes a moment. */
     public JetStreamStats stats() {
-        return ask(() -> Reports.stats(host, true), JetStreamStats.NONE);
+        return await(StatsReport.of(hosts, StatsReport.Detail.CONSUMERS), JetStreamStats.NONE);
+    }
+
+    /** As {@link #stats()} with streams, but without their consumers. */
+    public JetStreamStats streamStats() {
+        return await(StatsReport.of(hosts, StatsReport.Detail.STREAMS), JetStreamStats.NONE);
     }
 
     /** As {@link #stats()} without streams and consumers. */
     public JetStreamStats sums() {
-        return ask(() -> Reports.stats(host, false), JetStreamStats.NONE);
+        return await(StatsReport.of(hosts, StatsReport.Detail.SUMS), JetStreamStats.NONE);
     }
 
     /** The sizes of the streams that this node leads, for metering. Never waits. */
     public CompletableFuture<List<LedStream>> ledStreams() {
-        return LedStreams.measure(host);
+        CompletableFuture<List<LedStream>> all = CompletableFuture.completedFuture(List.of());
+        for (GroupHost host : hosts.all()) {
+            all = all.thenCombine(
+                    LedStreams.measure(host),
+                    (some, more) -> Stream.concat(some.stream(), more.stream()).toList());
+        }
+        return all;
     }
 
     /** Which stream led here does not work, and why; null when all do. */
     public String failedStream() {
-        return ask(() -> Reports.failedStream(host), "JetStream gives no answer");
+        return await(hosts.ask(Reports::failedStream), List.of("JetStream gives no answer")).stream()
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Whether the account has JetStream, and the stream and its consumer lie here; an empty name asks for none. */
     public boolean has(String account, String stream, String consumer) {
-        return ask(() -> Reports.has(host, account, stream, consumer), false);
+        if (stream.isEmpty()) {
+            return await(hosts.control().ask(control -> control.enabled(account) != null), false);
+        }
+        return await(hosts.ask(host -> Reports.has(host, account, stream, consumer)), List.of())
+                .contains(true);
     }
 
     /** An account's streams that this node keeps a replica of and does not lead; takes a moment. */
     public List<JetStreamStats.StreamStats> replicas(String account) {
-        return ask(() -> Reports.replicas(host, account), List.of());
+        return await(hosts.ask(host -> Reports.replicas(host, account)), List.of()).stream()
+                .flatMap(List::stream)
+                .toList();
     }
 
-    /** Accounts that have streams here, whether or not they may use JetStream now; takes a moment. */
+    /** Accounts that have streams here, whether or not they may use JetStream now. Never waits. */
     public List<String> storedAccounts() {
-        return ask(
-                () -> host.accounts().stream()
-                        .filter(account -> !account.streams().isEmpty())
-                        .map(HostedAccount::name)
-                        .toList(),
-                List.of());
+        return hosts.accounts().all().stream()
+                .filter(account -> account.directory().size() > 0)
+                .map(Account::name)
+                .toList();
     }
 
     /** What stops JetStream from taking messages, or null when all is well. Never waits. */
@@ -262,7 +282,7 @@ public final class JetStream implements AutoCloseable {
             return "JetStream takes no messages: the disk of " + options.storeDirectory() + " is nearly full, "
                     + storage.room.free() + " bytes are free and " + storage.room.reserve() + " are kept";
         }
-        ReplicatedLog.Role role = storage.log.role();
+        ReplicatedLog.Role role = storage.role();
         return switch (role) {
             case LEADER -> null;
             case CANDIDATE ->
@@ -279,23 +299,18 @@ public final class JetStream implements AutoCloseable {
         if (purges != null) {
             purges.close();
         }
-        ask(
-                () -> {
-                    if (member != null) {
-                        member.stop();
-                    }
-                    host.stop();
-                    return true;
-                },
-                false);
-        settle();
+        if (member != null) {
+            await(CompletableFuture.runAsync(member::stop, hosts.control().loop()), null);
+        }
+        CompletableFuture<Void> settled = hosts.stop();
+        // A loop has stopped serving once it answers.
+        await(hosts.ask(host -> true), null);
+        settle(settled);
         closeStorage();
     }
 
     /** Waits until the logs have what was put into them last; without a majority it does not come about. */
-    private void settle() {
-        CompletableFuture<Void> settled = new CompletableFuture<>();
-        storage.loop.execute(() -> host.afterPending(() -> settled.complete(null)));
+    private static void settle(CompletableFuture<Void> settled) {
         try {
             settled.get(SETTLE_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
@@ -309,34 +324,42 @@ public final class JetStream implements AutoCloseable {
 
     /** A round of checkpoints of the streams that only this node has; completes with whether all are durable. */
     CompletableFuture<Boolean> checkpoint() {
-        return storage.parts.round();
+        return storage.round();
+    }
+
+    private CompletableFuture<Boolean> checkpointGroups() {
+        CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
+        for (PlacementGroups ofLoop : groups.values()) {
+            all = all.thenCombine(ofLoop.checkpoint(), Boolean::logicalAnd);
+        }
+        return all;
     }
 
     private void closeStorage() {
-        storage.checkpoint(groups == null ? CompletableFuture.completedFuture(true) : groups.checkpoint());
+        storage.checkpoint(checkpointGroups());
         if (raft != null) {
-            groups.close();
+            groups.values().forEach(PlacementGroups::close);
             raft.close();
         }
-        storage.close();
+        storage.close(loops);
     }
 
     private final class Listener implements AccountListener {
-        private final Restrictions restrictions = new Restrictions(host);
+        private final DroppedPublishes dropped = new DroppedPublishes(hosts);
 
         @Override
         public void accountEnabled(String account, InternalClient client, JetStreamLimits limits) {
-            storage.loop.execute(() -> host.enable(account, client, limits));
+            hosts.enable(account, client, limits);
         }
 
         @Override
         public void accountDisabled(String account) {
-            storage.loop.execute(() -> host.disable(account));
+            hosts.disable(account);
         }
 
         @Override
         public void publishRestricted(String account, String subject, String reply) {
-            restrictions.publishDropped(account, subject, reply);
+            dropped.answer(account, subject, reply);
         }
 
         @Override

@@ -1,7 +1,6 @@
 package io.penstock.jetstream;
 
 import io.penstock.jetstream.host.GroupHost;
-import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.stream.StreamLeader;
@@ -30,9 +29,7 @@ final class LedStreams {
     }
 
     private void begin() {
-        for (HostedGroup engine : host.engines()) {
-            streams.addAll(engine.led());
-        }
+        host.groups().forEach(group -> streams.addAll(group.leaders().led()));
         measureFrom(0);
     }
 
@@ -57,11 +54,11 @@ final class LedStreams {
      * The lease excludes a second leader, and the phase excludes the second copy of a stream that moves. An account that
      * is deleted or has lost JetStream cannot reach its files and does not pay for them.
      */
-    private static boolean counts(StreamLeader stream) {
-        return stream.account().stream(stream.name()) == stream
+    private boolean counts(StreamLeader stream) {
+        return host.account(stream.account().name()).stream(stream.name()) == stream
                 && stream.account().client() != null
-                && stream.engine().leading()
-                && stream.engine().sure()
+                && stream.group().leading()
+                && stream.group().sure()
                 && stream.machine().phase() == Phase.SERVING;
     }
 }

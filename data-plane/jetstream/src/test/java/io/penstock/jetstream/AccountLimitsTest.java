@@ -131,12 +131,12 @@ class AccountLimitsTest {
         Member leader = cluster.metaLeader();
         HostedAccount account = leader.host.account("A");
         if (refused) {
-            assertThatThrownBy(() -> Resources.checkRestore(account, config, bytes))
+            assertThatThrownBy(() -> Resources.checkRestore(account.context(), config, bytes))
                     .isInstanceOfSatisfying(
                             JsException.class,
                             e -> assertThat(e.error().errCode()).isEqualTo(10047));
         } else {
-            Resources.checkRestore(account, config, bytes);
+            Resources.checkRestore(account.context(), config, bytes);
         }
     }
 

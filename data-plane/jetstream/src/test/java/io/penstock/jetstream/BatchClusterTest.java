@@ -59,7 +59,7 @@ class BatchClusterTest {
         nodes.cluster.runUntil(() -> nodes.stream("S") != null, 20 * SECOND);
         assertThat(commit(nodes, "b", 4).at("/error/err_code").asInt()).isEqualTo(10176);
         assertThat(nodes.api("STREAM.INFO.S", "").at("/state/messages").asInt()).isZero();
-        assertThat(before.host.account("A").openBatches()).isEqualTo("0 batches, 0 bytes");
+        assertThat(before.hosts.accounts().get("A").batches().toString()).isEqualTo("0 batches, 0 bytes");
         stage(nodes, "b", 1, 3);
         assertThat(commit(nodes, "b", 4).get("count").asInt()).isEqualTo(4);
         assertThat(told.messages).isEmpty();

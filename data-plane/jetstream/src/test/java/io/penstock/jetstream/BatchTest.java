@@ -61,7 +61,7 @@ class BatchTest {
     /** Nothing waits for the stream any more, open or not. */
     private void assertNothingHeld() {
         node.loop.runAll();
-        String room = node.host.accounts().iterator().next().openBatches();
+        String room = node.hosts.accounts().get("A").batches().toString();
         assertThat(room).isEqualTo("0 batches, 0 bytes");
         assertThat(stream().waiting()).isZero();
     }
@@ -453,7 +453,7 @@ class BatchTest {
     void tenantsDoNotMeetInBatchesOfOneName() {
         start("");
         TestingInternalClient other = new TestingInternalClient("B");
-        node.host.enable("B", other, TestingNode.UNLIMITED);
+        node.hosts.enable("B", other, TestingNode.UNLIMITED);
         node.loop.runAll();
         List<String> answers = new ArrayList<>();
         other.subscribe("_INBOX.b", m -> {
@@ -473,9 +473,7 @@ class BatchTest {
         node.loop.runAll();
         assertThat(answers.getLast()).isEqualTo("{\"stream\":\"S\",\"seq\":1,\"batch\":\"same\",\"count\":1}");
         assertThat(last("s.b", "same", 2).get("count").asInt()).isEqualTo(2);
-        assertThat(node.host.account("A").stream("S").machine().store().state().messages())
-                .isEqualTo(2);
-        assertThat(node.host.account("B").stream("S").machine().store().state().messages())
-                .isEqualTo(1);
+        assertThat(node.stream("A", "S").machine().store().state().messages()).isEqualTo(2);
+        assertThat(node.stream("B", "S").machine().store().state().messages()).isEqualTo(1);
     }
 }

@@ -37,7 +37,7 @@ class CleanStopTest {
         node.loop.runAll();
         assertThat(box.messages).hasSize(6);
         box.messages.subList(0, 4).forEach(message -> node.answer(message, null, ""));
-        node.host.stop();
+        var _ = node.hosts.stop();
         node.loop.runAll();
         node.crash();
         assertKnown(node.api("CONSUMER.INFO.S.c", ""));

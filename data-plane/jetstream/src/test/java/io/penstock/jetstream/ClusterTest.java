@@ -17,7 +17,7 @@ class ClusterTest {
         cluster.awaitGroups(3);
         cluster.nodes.runUntil(
                 () -> cluster.members.values().stream()
-                        .allMatch(m -> m.host.engines().stream()
+                        .allMatch(m -> m.host.groups().stream()
                                         .filter(e -> e.leading())
                                         .count()
                                 == 1),
@@ -126,7 +126,7 @@ class ClusterTest {
                 },
                 120 * SECOND);
         cluster.nodes.runUntil(
-                () -> cluster.members.get("n2").host.engines().stream()
+                () -> cluster.members.get("n2").host.groups().stream()
                         .anyMatch(e -> e.streams().all().stream()
                                 .anyMatch(s -> s.store().state().messages() == 1)),
                 60 * SECOND);

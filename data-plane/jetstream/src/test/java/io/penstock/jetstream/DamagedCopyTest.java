@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.jetstream.TestingNodes.Node;
-import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.group.GroupName;
 import io.penstock.jetstream.repair.RepairCounts;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.LostMessages;
@@ -115,7 +115,7 @@ class DamagedCopyTest {
 
     private long counted(ToLongFunction<RepairCounts> count) {
         return nodes.nodes.values().stream()
-                .mapToLong(node -> count.applyAsLong(node.host.repairCounts()))
+                .mapToLong(node -> count.applyAsLong(node.hosts.repairCounts()))
                 .sum();
     }
 
@@ -226,7 +226,7 @@ class DamagedCopyTest {
         checkpoint();
 
         List<String> followers = followers();
-        RepairCounts counts = nodes.nodes.get(followers.getFirst()).host.repairCounts();
+        RepairCounts counts = nodes.nodes.get(followers.getFirst()).hosts.repairCounts();
         long repaired = counts.repaired();
         flip(followers.getFirst(), 150);
         scrub(followers.getFirst());
@@ -295,7 +295,7 @@ class DamagedCopyTest {
         nodes.cluster.pollUntil(() -> !back.engine.streams().all().isEmpty(), 120 * SECOND);
         assertThat(counted(RepairCounts::unmendable)).isEqualTo(1);
         nodes.cluster.run(SECOND);
-        assertThat(back.host.repairCounts().damaged()).isPositive();
+        assertThat(back.hosts.repairCounts().damaged()).isPositive();
         assertThat(unreadable(fresh)).containsExactly(17L);
     }
 
@@ -322,7 +322,7 @@ class DamagedCopyTest {
 
     @Test
     void aStreamWithOneReplicaMovesWithoutTheMessagesItCannotReadAndCountsThem() {
-        move(GroupHost.SOLO + ":n1");
+        move(GroupName.SOLO + ":n1");
         checkpoint();
         // The newest messages are read from memory as long as it runs.
         nodes.crash("n1", false);

@@ -2,9 +2,8 @@ package io.penstock.jetstream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.jetstream.account.Resources;
-import io.penstock.jetstream.api.catalog.AccountPurge;
-import io.penstock.jetstream.group.CheckpointParts;
+import io.penstock.jetstream.api.catalog.StandaloneCatalog;
+import io.penstock.protocol.jetstream.StorageType;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -16,22 +15,22 @@ class DeletedAccountTest {
     void delete() {
         node.createStream("S", "\"subjects\":[\"s\"],\"max_bytes\":900");
         node.publish("s", "kept");
-        assertThat(Resources.total(node.host).reservedStorage()).isEqualTo(900);
-        node.host.disable("A");
+        assertThat(node.hosts.accounts().reserved(StorageType.FILE)).isEqualTo(900);
+        node.hosts.disable("A");
     }
 
     @Test
     void itsReservationIsFreeUntilItComesBack() {
-        assertThat(Resources.total(node.host).reservedStorage()).isZero();
-        node.host.enable("A", node.client, TestingNode.UNLIMITED);
-        assertThat(Resources.total(node.host).reservedStorage()).isEqualTo(900);
+        assertThat(node.hosts.accounts().reserved(StorageType.FILE)).isZero();
+        node.hosts.enable("A", node.client, TestingNode.UNLIMITED);
+        assertThat(node.hosts.accounts().reserved(StorageType.FILE)).isEqualTo(900);
         assertThat(node.api("STREAM.INFO.S", "").at("/state/messages").asInt()).isEqualTo(1);
     }
 
     @Test
     void itCanStillBePurged() {
         TestingInternalClient system = new TestingInternalClient("$SYS");
-        new AccountPurge(node.host, CheckpointParts.NONE, system).serve();
+        new StandaloneCatalog(node.hosts).serveSystem(system);
         system.publish("$JS.API.ACCOUNT.PURGE.A", null, new byte[0], new byte[0]);
         node.loop.runAll();
         node.crash();

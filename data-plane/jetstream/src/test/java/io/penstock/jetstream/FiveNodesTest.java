@@ -60,7 +60,7 @@ class FiveNodesTest {
     }
 
     private static StreamMachine machine(Member member) {
-        return member.host.engines().stream()
+        return member.host.groups().stream()
                 .flatMap(engine -> engine.streams().all().stream())
                 .filter(stream -> stream.config().name().equals("S"))
                 .findFirst()

@@ -192,7 +192,9 @@ class HeaderReadingTest {
     }
 
     private void old(RecordType type, ByteWriter body) {
-        node.engine.propose(type, node.stream("S").id(), Arrays.copyOf(body.array(), body.length()), result -> {});
+        node.engine
+                .context()
+                .propose(type, node.stream("S").id(), Arrays.copyOf(body.array(), body.length()), result -> {});
         node.loop.runAll();
     }
 

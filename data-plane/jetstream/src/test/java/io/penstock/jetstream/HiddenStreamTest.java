@@ -18,7 +18,7 @@ class HiddenStreamTest {
         StreamConfig config =
                 StreamConfig.builder().name("S").subjects(List.of("s")).build();
         byte[] body = RestoredStream.creation("A", JetStreamJson.write(config), node.loop.now());
-        node.engine.propose(RecordType.STREAM_CREATE, 0, body, Waiter.NOBODY);
+        node.engine.context().propose(RecordType.STREAM_CREATE, 0, body, Waiter.NOBODY);
         node.loop.runAll();
         assertThat(node.engine.streams().all()).hasSize(1);
     }

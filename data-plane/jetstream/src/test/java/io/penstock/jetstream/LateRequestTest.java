@@ -4,6 +4,7 @@ import static io.penstock.jetstream.TestingNodes.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.penstock.jetstream.api.JsApi;
+import io.penstock.jetstream.backup.Sessions;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.stream.StreamLeader;
@@ -28,9 +29,15 @@ class LateRequestTest {
     private void purge(StreamLeader stream, long heard) {
         JetStreamOptions options =
                 JetStreamOptions.builder(Path.of("unused"), "any").build();
-        new JsApi(options)
+        new JsApi(options, new Sessions())
                 .handle(new ApiCall(
-                        stream.account(), "$JS.API.STREAM.PURGE.S", null, new byte[0], new byte[0], null, heard));
+                        nodes.awaitLeader().host.account("A"),
+                        "$JS.API.STREAM.PURGE.S",
+                        null,
+                        new byte[0],
+                        new byte[0],
+                        null,
+                        heard));
         nodes.cluster.run(SECOND);
     }
 

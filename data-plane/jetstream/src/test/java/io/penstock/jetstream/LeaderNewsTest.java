@@ -36,7 +36,7 @@ class LeaderNewsTest {
                 .values()
                 .forEach(m -> cluster.nodes
                         .loop(m.name)
-                        .execute(() -> m.host.enable("B", stranger.client(m.name), TestingNode.UNLIMITED)));
+                        .execute(() -> m.host.hosts().enable("B", stranger.client(m.name), TestingNode.UNLIMITED)));
         cluster.create("S", 3, "");
         cluster.api(
                 "CONSUMER.CREATE.S.c",

@@ -19,7 +19,7 @@ class MembershipTest {
         TestingMembers cluster = new TestingMembers(21, 5, 5, "");
         cluster.awaitGroups(5);
         Map<String, Integer> carried = new TreeMap<>();
-        cluster.members.values().forEach(m -> m.host.engines().forEach(e -> carried.merge(m.name, 1, Integer::sum)));
+        cluster.members.values().forEach(m -> m.host.groups().forEach(e -> carried.merge(m.name, 1, Integer::sum)));
         assertThat(carried).hasSize(5);
         assertThat(carried.values()).as("replicas of %s", carried).allMatch(count -> count == 3);
     }
@@ -66,7 +66,7 @@ class MembershipTest {
             assertThat(answer.path("type").asText()).endsWith(".meta_server_evacuate_response");
             assertThat(answer.path("success").asBoolean()).as(answer.toString()).isTrue();
         }
-        cluster.nodes.runUntil(() -> cluster.members.get(node).host.engines().isEmpty(), 240 * SECOND);
+        cluster.nodes.runUntil(() -> cluster.members.get(node).host.groups().isEmpty(), 240 * SECOND);
         JsonNode info = cluster.api("STREAM.INFO.S", "");
         assertThat(replicas(info)).hasSize(3).doesNotContain(node);
         assertThat(info.path("state").path("messages").asLong()).isOne();
@@ -82,8 +82,8 @@ class MembershipTest {
         cluster.nodes.run(10 * SECOND);
         cluster.nodes.runUntil(() -> cluster.metaLeader() != null, 60 * SECOND);
         cluster.system("SERVER.EVACUATE", "{\"peer\":\"" + other + "\"}");
-        cluster.nodes.runUntil(() -> cluster.members.get(other).host.engines().isEmpty(), 240 * SECOND);
-        assertThat(cluster.members.get(node).host.engines()).isNotEmpty();
+        cluster.nodes.runUntil(() -> cluster.members.get(other).host.groups().isEmpty(), 240 * SECOND);
+        assertThat(cluster.members.get(node).host.groups()).isNotEmpty();
     }
 
     @Test
@@ -170,7 +170,7 @@ class MembershipTest {
         assertThat(cluster.metaLeader().name).isEqualTo(leader);
         assertThat(replicas(cluster.api("STREAM.INFO.S", ""))).hasSize(3);
         cluster.nodes.run(30 * SECOND);
-        assertThat(cluster.members.values()).allMatch(m -> m.host.engines().size() == 3);
+        assertThat(cluster.members.values()).allMatch(m -> m.host.groups().size() == 3);
     }
 
     @Test

@@ -242,7 +242,7 @@ class MoveTest {
         nodes.subjectsOnceMoved = List.of("s.1");
         nodes.lateness.put("n1", SECOND / 5);
         nodes.move("S", OTHER);
-        HostedAccount target = nodes.nodes.get("n2").host.account("A");
+        HostedAccount target = nodes.nodes.get("n2").hosts.all().get(1).account("A");
         nodes.cluster.runUntil(
                 () -> target.stream("S") != null
                         && target.stream("S").machine().config().subjects().equals(List.of("s.1")),

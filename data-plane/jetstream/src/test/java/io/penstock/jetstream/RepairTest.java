@@ -60,7 +60,8 @@ class RepairTest {
         compare();
         nodes.nodes
                 .values()
-                .forEach(node -> assertThat(node.host.repairCounts().diverged()).isZero());
+                .forEach(
+                        node -> assertThat(node.hosts.repairCounts().diverged()).isZero());
     }
 
     @Test
@@ -73,8 +74,8 @@ class RepairTest {
         nodes.cluster.run(5 * SECOND);
         publish(120, 130);
         assertEqualReplicas();
-        assertThat(leader.host.repairCounts().diverged()).isEqualTo(1);
-        assertThat(follower.host.repairCounts().repaired()).isEqualTo(1);
+        assertThat(leader.hosts.repairCounts().diverged()).isEqualTo(1);
+        assertThat(follower.hosts.repairCounts().repaired()).isEqualTo(1);
         assertThat(machine(follower).store().state().messages()).isEqualTo(130);
     }
 
@@ -84,7 +85,7 @@ class RepairTest {
         nodes.nodes.values().forEach(node -> machine(node).remove(node.equals(follower) ? 20 : 17, null, false));
         compare();
         assertEqualReplicas();
-        assertThat(follower.host.repairCounts().repaired()).isEqualTo(1);
+        assertThat(follower.hosts.repairCounts().repaired()).isEqualTo(1);
         assertThat(machine(follower).store().load(20)).isNotNull();
     }
 
@@ -93,7 +94,7 @@ class RepairTest {
         Node leader = nodes.awaitLeader();
         machine(leader).store().remove(17, false);
         compare();
-        nodes.cluster.runUntil(() -> leader.host.repairCounts().repaired() == 1, 60 * SECOND);
+        nodes.cluster.runUntil(() -> leader.hosts.repairCounts().repaired() == 1, 60 * SECOND);
         publish(60, 70);
         assertEqualReplicas();
         assertThat(machine(leader).store().load(17)).isNotNull();
@@ -105,9 +106,9 @@ class RepairTest {
         Node follower = nodes.nodes.get(nodes.follower());
         machine(follower).store().remove(17, false);
         compare();
-        assertThat(nodes.leader().host.repairCounts().undecided()).isEqualTo(1);
-        assertThat(nodes.leader().host.repairCounts().diverged()).isZero();
-        assertThat(follower.host.repairCounts().repaired()).isZero();
+        assertThat(nodes.leader().hosts.repairCounts().undecided()).isEqualTo(1);
+        assertThat(nodes.leader().hosts.repairCounts().diverged()).isZero();
+        assertThat(follower.hosts.repairCounts().repaired()).isZero();
     }
 
     @Test
@@ -132,8 +133,8 @@ class RepairTest {
         nodes.cluster.runUntil(() -> back.engine.streams().all().size() == 2, 60 * SECOND);
         publish(80, 90);
         assertEqualReplicas();
-        assertThat(back.host.repairCounts().damaged()).isEqualTo(1);
-        assertThat(back.host.repairCounts().repaired()).isEqualTo(1);
+        assertThat(back.hosts.repairCounts().damaged()).isEqualTo(1);
+        assertThat(back.hosts.repairCounts().repaired()).isEqualTo(1);
         assertThat(machine(back).store().state().messages()).isEqualTo(90);
     }
 
@@ -167,8 +168,8 @@ class RepairTest {
         nodes.cluster.runUntil(() -> back.engine.streams().all().size() == 2, 20 * SECOND);
         publish(60, 70);
         assertEqualReplicas();
-        assertThat(back.host.repairCounts().diverged()).isZero();
-        assertThat(back.host.repairCounts().repaired()).isEqualTo(1);
+        assertThat(back.hosts.repairCounts().diverged()).isZero();
+        assertThat(back.hosts.repairCounts().repaired()).isEqualTo(1);
         assertThat(machine(back).id()).isEqualTo(id);
         assertThat(machine(back).store().state().messages()).isEqualTo(70);
     }
@@ -185,7 +186,7 @@ class RepairTest {
         Node back = nodes.nodes.get(away);
         nodes.cluster.runUntil(() -> nodes.cluster.moveLeader(TestingNodes.GROUP, away), 20 * SECOND);
         publish(60, 80);
-        nodes.cluster.runUntil(() -> back.host.repairCounts().repaired() == 1, 60 * SECOND);
+        nodes.cluster.runUntil(() -> back.hosts.repairCounts().repaired() == 1, 60 * SECOND);
         publish(80, 90);
         assertEqualReplicas();
         nodes.nodes.values().forEach(node -> {
@@ -211,14 +212,14 @@ class RepairTest {
         Node back = nodes.nodes.get(away);
         nodes.cluster.run(5 * SECOND);
         assertThat(back.engine.streams().all()).hasSize(1);
-        assertThat(back.host.repairCounts().damaged()).isZero();
+        assertThat(back.hosts.repairCounts().damaged()).isZero();
     }
 
     @Test
     void aStreamWithDamagedFilesIsFetched() {
         Node follower = nodes.nodes.get(nodes.follower());
         follower.engine.damaged(machine(follower).id(), "a.seg", "as a test wants it");
-        nodes.cluster.runUntil(() -> follower.host.repairCounts().repaired() == 1, 60 * SECOND);
+        nodes.cluster.runUntil(() -> follower.hosts.repairCounts().repaired() == 1, 60 * SECOND);
         assertEqualReplicas();
         nodes.moveLeader(follower.name);
         publish(60, 65);
@@ -246,9 +247,9 @@ class RepairTest {
 
         StoreDirectory stores = follower.groups.getFirst().stores;
         assertThat(stores.scrub(read -> {})).isEqualTo(1);
-        nodes.cluster.runUntil(() -> follower.host.repairCounts().repaired() == 1, 60 * SECOND);
+        nodes.cluster.runUntil(() -> follower.hosts.repairCounts().repaired() == 1, 60 * SECOND);
 
-        assertThat(follower.host.repairCounts().damaged()).isEqualTo(1);
+        assertThat(follower.hosts.repairCounts().damaged()).isEqualTo(1);
         assertEqualReplicas();
         follower.checkpoint();
         assertThat(stores.scrub(read -> {})).isZero();

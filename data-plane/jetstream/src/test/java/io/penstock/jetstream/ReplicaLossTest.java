@@ -37,7 +37,7 @@ class ReplicaLossTest {
     private static List<StreamMachine> held(TestingMembers cluster, String stream, Set<String> nodes) {
         return cluster.members.values().stream()
                 .filter(m -> nodes.contains(m.name))
-                .flatMap(m -> m.host.engines().stream())
+                .flatMap(m -> m.host.groups().stream())
                 .flatMap(e -> e.streams().all().stream())
                 .filter(s -> s.config().name().equals(stream))
                 .toList();

@@ -154,7 +154,7 @@ class ReplicaReadsTest {
         follower.engine.damaged(id, "a.seg", "as a test wants it");
         nodes.cluster.runUntil(() -> follower.engine.streams().repairing(id), SECOND);
         assertOnlyTheNewestUntilItTakesGets(follower.name);
-        assertThat(follower.host.repairCounts().repaired()).isEqualTo(1);
+        assertThat(follower.hosts.repairCounts().repaired()).isEqualTo(1);
     }
 
     @Test

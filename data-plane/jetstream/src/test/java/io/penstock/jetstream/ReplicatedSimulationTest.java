@@ -405,7 +405,7 @@ class ReplicatedSimulationTest {
             nodes.cluster.run(10 * SECOND);
             nodes.nodes
                     .values()
-                    .forEach(node -> assertThat(node.host.repairCounts().diverged())
+                    .forEach(node -> assertThat(node.hosts.repairCounts().diverged())
                             .as("replicas found to differ")
                             .isZero());
             StreamMachine queue = machine("S2");

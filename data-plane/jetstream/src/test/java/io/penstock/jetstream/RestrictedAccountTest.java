@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.jetstream.TestingNode.Inbox;
 import io.penstock.jetstream.TestingNode.Message;
-import io.penstock.jetstream.account.Restrictions;
+import io.penstock.jetstream.host.DroppedPublishes;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -29,7 +29,7 @@ class RestrictedAccountTest {
     private void restrict(String level) {
         Restriction restriction = Restriction.of(List.of("penstock-restriction:" + level + ":payment_overdue"));
         node.limits = TestingNode.UNLIMITED.withPlan(false, restriction);
-        node.host.enable("A", node.client, node.limits);
+        node.hosts.enable("A", node.client, node.limits);
         node.loop.runAll();
     }
 
@@ -108,12 +108,12 @@ class RestrictedAccountTest {
     @Test
     void aDroppedPublishIsAnsweredOnlyWhereAStreamWouldHaveAnswered() {
         restrict("stop_publish");
-        Restrictions restrictions = new Restrictions(node.host);
+        DroppedPublishes restrictions = new DroppedPublishes(node.hosts);
         Inbox inbox = node.inbox();
 
-        restrictions.publishDropped("A", "some.service", inbox.subject);
-        restrictions.publishDropped("B", "S", inbox.subject);
-        restrictions.publishDropped("A", "S", inbox.subject);
+        restrictions.answer("A", "some.service", inbox.subject);
+        restrictions.answer("B", "S", inbox.subject);
+        restrictions.answer("A", "S", inbox.subject);
         node.loop.runAll();
 
         assertThat(inbox.messages).hasSize(1);

@@ -249,7 +249,9 @@ class SimulationTest {
                     model.removed.add(sequence);
                 }
             }
-            node.engine.propose(RecordType.MESSAGES_LOST, machine(model).id(), body.toBytes(), Waiter.NOBODY);
+            node.engine
+                    .context()
+                    .propose(RecordType.MESSAGES_LOST, machine(model).id(), body.toBytes(), Waiter.NOBODY);
             node.loop.runAll();
         }
 
@@ -433,7 +435,7 @@ class SimulationTest {
         }
 
         private static void apply(TestingNode target, RecordType type, long stream, byte[] body) {
-            target.engine.propose(type, stream, body, Waiter.NOBODY);
+            target.engine.context().propose(type, stream, body, Waiter.NOBODY);
             target.loop.runAll();
         }
 

@@ -12,11 +12,14 @@ import io.penstock.consensus.TestingCluster;
 import io.penstock.jetstream.TestingNode.Message;
 import io.penstock.jetstream.api.JsApi;
 import io.penstock.jetstream.assignment.GroupAssignment;
+import io.penstock.jetstream.backup.Sessions;
 import io.penstock.jetstream.cluster.hosting.GroupHosting;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.group.CheckpointParts;
+import io.penstock.jetstream.group.GroupName;
 import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.node.ClusterNode;
 import io.penstock.jetstream.repair.GroupSnapshots;
@@ -63,8 +66,15 @@ final class TestingMembers {
                     .maxMemory(limits.memory())
                     .build();
             RaftEngine raft = nodes.engine(name);
-            host = new GroupHost(
-                    nodes.loop(name), options, new Random(nodes.random().nextLong()), new JsApi(options));
+            Sessions sessions = new Sessions();
+            GroupHosts hosts = new GroupHosts(
+                    new TestingLoops(nodes.loop(name), nodes.seed()).all().subList(0, 1),
+                    options,
+                    new Random(nodes.random().nextLong()),
+                    true,
+                    nodes.loop(name),
+                    () -> new JsApi(options, sessions));
+            host = hosts.control();
             hosted = new Hosted(this, raft);
             cluster = new ClusterNode(
                     host,
@@ -83,11 +93,12 @@ final class TestingMembers {
                     disks.get(name),
                     Path.of("/meta"),
                     Runnable::run);
-            host.join(cluster, cluster);
+            host.join(cluster);
+            hosts.catalog(cluster);
             nodes.loop(name).execute(() -> {
                 cluster.start();
-                host.serve();
-                host.enable("A", router.client(name), TestingNode.UNLIMITED);
+                hosts.serve();
+                hosts.enable("A", router.client(name), TestingNode.UNLIMITED);
             });
             cluster.serveSystem(system.client(name));
             if (solo) {
@@ -96,7 +107,7 @@ final class TestingMembers {
         }
 
         private void openSolo() {
-            nodes.loop(name).execute(() -> hosted.start(GroupHost.SOLO, "solo-" + name, List.of(name)));
+            nodes.loop(name).execute(() -> hosted.start(GroupName.SOLO, "solo-" + name, List.of(name)));
         }
     }
 
@@ -146,7 +157,7 @@ final class TestingMembers {
                     parts.remove(part);
                 }
             });
-            snapshots.of(engine);
+            snapshots.of(engine::replaceStreams);
             if (engine.replicated()) {
                 logs.put(group, log);
             }
@@ -307,9 +318,9 @@ final class TestingMembers {
     Set<String> led() {
         Set<String> led = new TreeSet<>();
         members.values()
-                .forEach(m -> m.host.engines().stream()
+                .forEach(m -> m.host.groups().stream()
                         .filter(e -> e.replicated() && e.leading())
-                        .forEach(e -> led.add(e.group())));
+                        .forEach(e -> led.add(e.name())));
         return led;
     }
 
@@ -410,7 +421,7 @@ final class TestingMembers {
 
     /** Gives the account these limits on the nodes that run. */
     void limit(JetStreamLimits account) {
-        members.values().forEach(m -> m.host.enable("A", router.client(m.name), account));
+        members.values().forEach(m -> m.host.hosts().enable("A", router.client(m.name), account));
     }
 
     JsonNode update(String name, int replicas, String subject, String more) {
@@ -424,9 +435,9 @@ final class TestingMembers {
     String describe() {
         StringBuilder out = new StringBuilder();
         members.values()
-                .forEach(m -> m.host.engines().forEach(engine -> {
+                .forEach(m -> m.host.groups().forEach(engine -> {
                     out.append("\n%s %s %s:"
-                            .formatted(m.name, engine.group(), engine.log().role()));
+                            .formatted(m.name, engine.name(), engine.log().role()));
                     engine.streams()
                             .all()
                             .forEach(s -> out.append(" %s %s version %d,"

@@ -6,14 +6,17 @@ import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.consensus.Checkpointed;
+import io.penstock.consensus.ReplicatedLog;
 import io.penstock.consensus.TestingGroupLoop;
 import io.penstock.consensus.TestingLog;
-import io.penstock.jetstream.api.JsApi;
+import io.penstock.jetstream.account.StreamDirectory;
+import io.penstock.jetstream.api.catalog.StandaloneCatalog;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.group.CheckpointParts;
 import io.penstock.jetstream.group.DiskSpace;
-import io.penstock.jetstream.host.GroupHost;
-import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.group.GroupApplier;
+import io.penstock.jetstream.group.GroupName;
+import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.stream.StreamLeader;
 import java.io.IOException;
@@ -24,7 +27,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.Set;
 
 /** A node with one account in the test's own thread and virtual time, that can crash and come back. */
@@ -62,20 +64,54 @@ final class TestingNode {
     }
 
     final TestingGroupLoop loop = new TestingGroupLoop(1_800_000_000_000_000_000L);
-    final TestingLog log = new TestingLog(loop);
-    final TestingStoreFactory stores = new TestingStoreFactory();
+    private final TestingLoops loops = new TestingLoops(loop, 1);
+
+    /** One solo log and what survives a crash with it. */
+    record Solo(TestingLog log, TestingStoreFactory stores, Set<Checkpointed> parts) {}
+
+    /** One on each group loop. */
+    final List<Solo> solos = loops.all().stream()
+            .skip(1)
+            .map(own -> new Solo(new TestingLog(own), new TestingStoreFactory(), new LinkedHashSet<>()))
+            .toList();
+
+    /** Of the first solo log, which takes the first stream. */
+    final TestingLog log = solos.getFirst().log();
+
+    final TestingStoreFactory stores = solos.getFirst().stores();
     final TestingInternalClient client = new TestingInternalClient("A");
-    final Set<Checkpointed> parts = new LinkedHashSet<>();
+
     JetStreamOptions options = JetStreamOptions.builder(Path.of("unused"), "n1").build();
     JetStreamLimits limits = UNLIMITED;
     DiskSpace room = DiskSpace.ENOUGH;
-    GroupHost host;
+    GroupHosts hosts;
+
+    /** The first solo log at work. */
     HostedGroup engine;
+
     private int inbox;
 
     TestingNode start() {
+        hosts = loops.hosts(options, 1, false);
+        hosts.catalog(new StandaloneCatalog(hosts));
+        for (int i = 0; i < solos.size(); i++) {
+            Solo solo = solos.get(i);
+            hosts.all().get(i).open(GroupName.solo(i), solo.log(), solo.stores(), known(solo.parts()));
+        }
+        engine = groups().getFirst();
+        groups().forEach(HostedGroup::start);
+        hosts.enable("A", client, limits);
+        loop.runAll();
+        return this;
+    }
+
+    List<HostedGroup> groups() {
+        return hosts.groups().solo().all();
+    }
+
+    private CheckpointParts known(Set<Checkpointed> parts) {
         parts.clear();
-        CheckpointParts known = new CheckpointParts() {
+        return new CheckpointParts() {
             @Override
             public void add(Checkpointed part) {
                 parts.add(part);
@@ -91,24 +127,23 @@ final class TestingNode {
                 return room;
             }
         };
-        host = new GroupHost(loop, options, new Random(1), new JsApi(options));
-        engine = host.open(GroupHost.SOLO, log, stores, known);
-        engine.start();
-        host.enable("A", client, limits);
-        loop.runAll();
-        return this;
     }
 
     /** Loses everything that is neither in the log nor in a checkpoint, then starts again. */
     void crash() {
         // The old process is gone: its subscriptions with it.
-        engine.roleChanged(io.penstock.consensus.ReplicatedLog.Role.STOPPED, "", 0);
-        log.restart();
+        groups().forEach(group -> ((GroupApplier) group.context()).roleChanged(ReplicatedLog.Role.STOPPED, "", 0));
+        hosts.control().stop();
+        solos.forEach(solo -> solo.log().restart());
         start();
     }
 
     /** Writes checkpoints of what changed and lets the log forget what they contain. */
     void checkpoint() {
+        solos.forEach(solo -> checkpoint(solo.log(), solo.parts()));
+    }
+
+    private static void checkpoint(TestingLog log, Set<Checkpointed> parts) {
         long index = log.appliedIndex();
         long safe = index;
         for (Checkpointed part : parts) {
@@ -208,12 +243,15 @@ final class TestingNode {
     }
 
     StreamLeader stream(String name) {
-        for (HostedAccount account : host.accounts()) {
-            if (account.stream(name) != null) {
-                return account.stream(name);
-            }
+        return stream("A", name);
+    }
+
+    StreamLeader stream(String account, String name) {
+        int owner = hosts.accounts().get(account).directory().loopOf(name);
+        if (owner == StreamDirectory.NOWHERE) {
+            throw new IllegalArgumentException("no stream " + name);
         }
-        throw new IllegalArgumentException("no stream " + name);
+        return hosts.byIndex(owner).account(account).stream(name);
     }
 
     JsonNode createStream(String name, String more) {

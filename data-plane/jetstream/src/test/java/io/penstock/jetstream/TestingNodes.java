@@ -7,12 +7,14 @@ import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.TestingCluster;
 import io.penstock.jetstream.TestingNode.Message;
-import io.penstock.jetstream.api.JsApi;
+import io.penstock.jetstream.account.StreamDirectory;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.config.StreamConfigRules;
 import io.penstock.jetstream.group.CheckpointParts;
+import io.penstock.jetstream.group.GroupName;
 import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.node.DamagedStreams;
 import io.penstock.jetstream.repair.Copies;
@@ -36,7 +38,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -44,7 +45,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 
 /**
- * Three nodes with two replicated groups and a log of its own for each, one account and clients, in one thread and
+ * Three nodes of three loops, with two replicated groups and two solo logs for each, one account and clients, in one thread and
  * virtual time, from a seed.
  */
 final class TestingNodes {
@@ -56,6 +57,9 @@ final class TestingNodes {
     /** One node's present life. */
     final class Node {
         final String name;
+        final GroupHosts hosts;
+
+        /** Of the first group. */
         final GroupHost host;
 
         /** Of the first group, as the log. */
@@ -63,25 +67,38 @@ final class TestingNodes {
 
         final RaftGroup log;
         final List<Part> groups = new ArrayList<>();
-        final TestingView view;
+
+        /** One for each group loop. */
+        final List<TestingView> views = new ArrayList<>();
 
         Node(String name) {
             this.name = name;
             JetStreamOptions options =
                     JetStreamOptions.builder(Path.of("unused"), name).build();
-            host = new GroupHost(cluster.loop(name), options, new Random(name.hashCode()), new JsApi(options));
-            view = new TestingView(TestingNodes.this, name);
-            host.join(view, (call, tokens) -> false);
-            host.reach((node, request) -> ask(name, node, request));
+            hosts = new TestingLoops(cluster.loop(name), cluster.seed()).hosts(options, name.hashCode(), true);
+            for (GroupHost host : hosts.all()) {
+                views.add(new TestingView(TestingNodes.this, name, host));
+                host.join(views.getLast());
+            }
+            hosts.catalog((call, tokens) -> false);
+            hosts.groups().reach((node, request) -> ask(name, node, request));
             List<String> all = List.copyOf(cluster.nodes());
-            groups.add(new Part(this, GROUP, GROUP, all));
-            groups.add(new Part(this, OTHER, OTHER, all));
-            groups.add(new Part(this, GroupHost.SOLO, "solo-" + name, List.of(name)));
+            groups.add(new Part(this, 0, GROUP, GROUP, all));
+            groups.add(new Part(this, 1, OTHER, OTHER, all));
+            groups.add(new Part(this, 2, GroupName.SOLO, "solo-" + name, List.of(name)));
+            groups.add(new Part(this, 0, GroupName.solo(1), "solo-1-" + name, List.of(name)));
+            host = hosts.all().getFirst();
             engine = groups.getFirst().engine;
             log = groups.getFirst().log;
-            host.serve();
-            host.enable("A", router.client(name), TestingNode.UNLIMITED);
+            hosts.serve();
+            hosts.enable("A", router.client(name), TestingNode.UNLIMITED);
             groups.forEach(group -> group.engine.start());
+        }
+
+        /** The stream of this name, or null when it is not led here. */
+        StreamLeader stream(String stream) {
+            StreamDirectory.Entry entry = hosts.accounts().get("A").directory().get(stream);
+            return entry == null ? null : hosts.byIndex(entry.loop()).account("A").stream(stream);
         }
 
         /** Makes what changed durable and lets the logs go. */
@@ -97,12 +114,13 @@ final class TestingNodes {
         final StoreDirectory stores;
         final Set<Checkpointed> parts = new LinkedHashSet<>();
 
-        Part(Node node, String group, String logName, List<String> voters) {
+        Part(Node node, int loop, String group, String logName, List<String> voters) {
+            GroupHost host = node.hosts.all().get(loop);
             DamagedStreams damage = new DamagedStreams(metrics);
             stores = StoreDirectory.open(disks.get(node.name), Path.of("/js", group), SMALL, damage);
             GroupSnapshots snapshots = new GroupSnapshots(stores.transfer());
-            log = cluster.engine(node.name).open(logName, cluster.loop(node.name), voters, snapshots);
-            engine = node.host.open(group, log, stores, new CheckpointParts() {
+            log = cluster.engine(node.name).open(logName, host.loop(), voters, snapshots);
+            engine = host.open(group, log, stores, new CheckpointParts() {
                 @Override
                 public void add(Checkpointed part) {
                     parts.add(part);
@@ -113,9 +131,9 @@ final class TestingNodes {
                     parts.remove(part);
                 }
             });
-            snapshots.of(engine);
+            snapshots.of(engine::replaceStreams);
             damage.of(engine);
-            engine.copies(new DirectCopies(node.name));
+            engine.copies(new DirectCopies(node.name, host.loop()));
         }
 
         /** Copies straight from the leader's disk. */
@@ -123,9 +141,9 @@ final class TestingNodes {
             private final String name;
             private final GroupLoop loop;
 
-            DirectCopies(String name) {
+            DirectCopies(String name, GroupLoop loop) {
                 this.name = name;
-                this.loop = cluster.loop(name);
+                this.loop = loop;
             }
 
             @Override
@@ -151,7 +169,7 @@ final class TestingNodes {
                 return nodes.values().stream()
                         .filter(n -> !n.name.equals(name))
                         .flatMap(n -> n.groups.stream())
-                        .filter(g -> g.engine.group().equals(engine.group()) && g.engine.leading())
+                        .filter(g -> g.engine.name().equals(engine.name()) && g.engine.leading())
                         .findFirst()
                         .orElse(null);
             }
@@ -237,7 +255,7 @@ final class TestingNodes {
             return answer;
         }
         cluster.loop(node).execute(() -> {
-            var _ = nodes.get(node).host.answer(request).whenComplete((bytes, failure) -> {
+            var _ = nodes.get(node).hosts.groups().answer(request).whenComplete((bytes, failure) -> {
                 if (failure == null) {
                     answer.complete(bytes);
                 } else {
@@ -354,7 +372,9 @@ final class TestingNodes {
                     Node leader = leader();
                     return leader != null
                             && leader.engine.leading()
-                            && nodes.values().stream().allMatch(n -> n.host.idle() && level(leader, n));
+                            && nodes.values().stream()
+                                    .allMatch(
+                                            n -> n.hosts.all().stream().allMatch(GroupHost::idle) && level(leader, n));
                 },
                 120 * SECOND);
     }
@@ -368,7 +388,7 @@ final class TestingNodes {
     /** The stream at work, wherever it is led; null when it is led nowhere. */
     StreamLeader stream(String name) {
         for (Node node : nodes.values()) {
-            StreamLeader stream = node.host.account("A").stream(name);
+            StreamLeader stream = node.stream(name);
             if (stream != null && !router.isCutOff(node.name)) {
                 return stream;
             }
@@ -414,21 +434,23 @@ final class TestingNodes {
                         + a.generation() + " version " + a.version()));
         nodes.values()
                 .forEach(n -> n.groups.forEach(g -> {
-                    out.append("\n" + n.name + " " + g.engine.group() + " leading " + g.engine.leading());
+                    out.append("\n" + n.name + " " + g.engine.name() + " leading " + g.engine.leading());
                     g.engine
                             .streams()
                             .all()
                             .forEach(s -> out.append(", " + s.config().name() + " " + s.phase() + " " + s.generation()
                                     + "/" + s.version() + " last "
                                     + s.store().state().lastSequence() + " failure " + s.failure()
-                                    + (n.host.account("A").stream(s.config().name()) == null ? "" : " led")));
+                                    + (n.stream(s.config().name()) == null ? "" : " led")));
                 }));
         return out.toString();
     }
 
     /** Whether every node has heard where the streams are. */
     boolean informed() {
-        return nodes.values().stream().allMatch(n -> n.view.appliedIndex() == assignments.index);
+        return nodes.values().stream()
+                .flatMap(n -> n.views.stream())
+                .allMatch(view -> view.appliedIndex() == assignments.index);
     }
 
     boolean moving(String name) {
@@ -441,20 +463,22 @@ final class TestingNodes {
         StreamAssignment next = new StreamAssignment(
                 "A", config, group, cluster.now(), before == null ? index : before.generation(), index, null, target);
         assignments.streams.put(name, next);
-        nodes.values()
-                .forEach(n -> n.view.hear(index, () -> {
-                    n.view.streams.put(name, next);
-                    n.host.streamAssigned(next);
+        nodes.values().stream()
+                .flatMap(n -> n.views.stream())
+                .forEach(view -> view.hear(index, () -> {
+                    view.streams.put(name, next);
+                    view.host.streamAssigned(next);
                 }));
     }
 
     void delete(String name) {
         StreamAssignment gone = assignments.streams.remove(name);
         long index = ++assignments.index;
-        nodes.values()
-                .forEach(n -> n.view.hear(index, () -> {
-                    n.view.streams.remove(name);
-                    n.host.streamRemoved("A", name, gone.generation());
+        nodes.values().stream()
+                .flatMap(n -> n.views.stream())
+                .forEach(view -> view.hear(index, () -> {
+                    view.streams.remove(name);
+                    view.host.streamRemoved(gone.generation());
                 }));
     }
 

@@ -2,6 +2,7 @@ package io.penstock.jetstream;
 
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.group.GroupName;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.Collection;
@@ -10,14 +11,16 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** What a node has heard of where the streams are: all of it when it begins, later what has got there. */
+/** What one loop of a node has heard of where the streams are: all of it when it begins, later what has got there. */
 final class TestingView implements Assignments {
     final Map<String, StreamAssignment> streams;
+    final GroupHost host;
     private final TestingNodes nodes;
     private final String node;
     private long index;
 
-    TestingView(TestingNodes nodes, String node) {
+    TestingView(TestingNodes nodes, String node, GroupHost host) {
+        this.host = host;
         this.nodes = nodes;
         this.node = node;
         this.streams = new TreeMap<>(nodes.assignments.streams);
@@ -27,12 +30,12 @@ final class TestingView implements Assignments {
     /** Changes come in their order, however late. */
     void hear(long number, Runnable change) {
         long late = nodes.lateness.getOrDefault(node, 0L);
-        nodes.cluster.loop(node).schedule(late, () -> take(number, change));
+        host.loop().schedule(late, () -> take(number, change));
     }
 
     private void take(long number, Runnable change) {
         if (nodes.router.isCutOff(node) || index + 1 < number) {
-            nodes.cluster.loop(node).schedule(TestingNodes.SECOND / 20, () -> take(number, change));
+            host.loop().schedule(TestingNodes.SECOND / 20, () -> take(number, change));
         } else {
             index = number;
             change.run();
@@ -48,7 +51,7 @@ final class TestingView implements Assignments {
         if (nodes.router.isCutOff(node) || index >= wanted) {
             done.accept(index >= wanted);
         } else {
-            nodes.cluster.loop(node).schedule(TestingNodes.SECOND / 100, () -> awaitIndex(wanted, done));
+            host.loop().schedule(TestingNodes.SECOND / 100, () -> awaitIndex(wanted, done));
         }
     }
 
@@ -78,7 +81,7 @@ final class TestingView implements Assignments {
     public void moved(String account, String stream, long generation, long version) {
         StreamAssignment present = nodes.router.isCutOff(node) ? null : nodes.assignments.streams.get(stream);
         if (present != null && present.version() == version && !present.target().isEmpty()) {
-            int replicas = present.target().startsWith(GroupHost.SOLO) ? 1 : 3;
+            int replicas = present.target().startsWith(GroupName.SOLO) ? 1 : 3;
             StreamConfig config = present.config().toBuilder()
                     .numReplicas(replicas)
                     .subjects(nodes.subjectsOnceMoved == null ? present.config().subjects() : nodes.subjectsOnceMoved)

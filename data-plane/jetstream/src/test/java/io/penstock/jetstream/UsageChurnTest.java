@@ -26,10 +26,11 @@ class UsageChurnTest {
                 .values()
                 .forEach(m -> cluster.nodes
                         .loop(m.name)
-                        .execute(() -> m.host.enable(
-                                "A",
-                                cluster.router.client(m.name),
-                                new JetStreamLimits(-1, LIMIT, -1, -1, -1, -1, -1, false, Map.of()))));
+                        .execute(() -> m.host.hosts()
+                                .enable(
+                                        "A",
+                                        cluster.router.client(m.name),
+                                        new JetStreamLimits(-1, LIMIT, -1, -1, -1, -1, -1, false, Map.of()))));
         int room = fill("Fill");
         remove("Fill");
         for (int i = 0; i < CYCLES; i++) {
@@ -127,7 +128,7 @@ class UsageChurnTest {
     /** What the streams that are led come to, with each of their replicas. */
     private long scanned() {
         return cluster.members.values().stream()
-                .flatMap(m -> m.host.account("A").streams().stream())
+                .flatMap(m -> m.host.account("A").streams().all().stream())
                 .mapToLong(stream -> stream.machine().store().state().bytes()
                         * stream.machine().config().numReplicas())
                 .sum();

@@ -2,12 +2,10 @@ package io.penstock.jetstream.account;
 
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.group.Waiter;
-import io.penstock.jetstream.host.GroupHost;
-import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.loop.LoopContext;
+import io.penstock.jetstream.quota.Count;
 import io.penstock.jetstream.quota.Quota;
 import io.penstock.jetstream.quota.QuotaKey;
-import io.penstock.jetstream.state.StreamMachine;
-import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -16,13 +14,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
- * An account's pooled limits on this node, and the room that new streams and consumers take of them. In an account whose
+ * An account's pooled limits on one loop, and the room that new streams and consumers take of them. In an account whose
  * limits are not pooled, everything is granted at once. Owned by the loop.
  */
 public final class AccountQuotas {
-    private final HostedAccount account;
+    /** Counts what the account uses of a limit. */
+    interface Counter {
+        void count(QuotaKey key, boolean reclaim, Consumer<Count> result);
+    }
+
+    private final LoopContext context;
+    private final Supplier<JetStreamLimits> limits;
+    private final Counter counter;
     private final Map<QuotaKey, Quota> quotas = new HashMap<>();
 
     /** Room that is held for a change, until the streams show the change or it has failed. */
@@ -53,46 +59,39 @@ public final class AccountQuotas {
         }
     }
 
-    public AccountQuotas(HostedAccount account) {
-        this.account = account;
+    AccountQuotas(LoopContext context, Supplier<JetStreamLimits> limits, Counter counter) {
+        this.context = context;
+        this.limits = limits;
+        this.counter = counter;
     }
 
     public Quota of(QuotaKey key) {
-        GroupHost host = account.host();
+
         return quotas.computeIfAbsent(
                 key,
                 absent -> new Quota(
-                        host.loop(),
-                        host.random(),
-                        () -> key.limit(account.limits()),
-                        (reclaim, result) -> host.census().count(account, key, reclaim, result)));
+                        context.loop(),
+                        context.random(),
+                        () -> key.limit(limits.get()),
+                        (reclaim, result) -> counter.count(key, reclaim, result)));
     }
 
     public void limitsChanged() {
         quotas.values().forEach(Quota::reclaim);
     }
 
-    /** The bytes or consumers of one replica of a stream, with the bytes that its leader is about to store. */
-    public long amount(QuotaKey key, StreamMachine machine) {
-        if (key.resource() == QuotaKey.Resource.CONSUMERS) {
-            return machine.consumers().size();
-        }
-        StreamLeader led = account.stream(machine.config().name());
-        return machine.store().bytes() + (led == null ? 0 : led.quota().arrivingBytes());
-    }
-
     /** Takes a place for one more consumer of a stream. */
     public void addConsumer(StreamConfig stream, Consumer<Hold> granted, Consumer<ApiError> refused) {
         Hold hold = new Hold();
-        take(hold, QuotaKey.consumers(account.limits(), stream), 1, () -> granted.accept(hold), refused);
+        take(hold, QuotaKey.consumers(limits.get(), stream), 1, () -> granted.accept(hold), refused);
     }
 
     /** Takes room for a new stream that comes with so many bytes and consumers. */
     public void addStream(
             StreamConfig config, long bytes, int consumers, Consumer<Hold> granted, Consumer<ApiError> refused) {
         Hold hold = new Hold();
-        QuotaKey space = QuotaKey.bytes(account.limits(), config);
-        QuotaKey places = QuotaKey.consumers(account.limits(), config);
+        QuotaKey space = QuotaKey.bytes(limits.get(), config);
+        QuotaKey places = QuotaKey.consumers(limits.get(), config);
         Runnable rest = () -> take(hold, places, consumers, () -> granted.accept(hold), refused);
         take(hold, space, space.count(config, bytes), rest, refused);
     }
@@ -101,14 +100,14 @@ public final class AccountQuotas {
     public void changeStream(
             StreamConfig before, StreamConfig config, Consumer<Hold> granted, Consumer<ApiError> refused) {
         Hold hold = new Hold();
-        JetStreamLimits limits = account.limits();
+        JetStreamLimits now = limits.get();
         if (config.numReplicas() == before.numReplicas() && config.maxBytes() <= before.maxBytes()) {
             granted.accept(hold);
             return;
         }
-        Runnable rest = () ->
-                grow(hold, QuotaKey.consumers(limits, config), before, config, () -> granted.accept(hold), refused);
-        grow(hold, QuotaKey.bytes(limits, config), before, config, rest, refused);
+        Runnable rest =
+                () -> grow(hold, QuotaKey.consumers(now, config), before, config, () -> granted.accept(hold), refused);
+        grow(hold, QuotaKey.bytes(now, config), before, config, rest, refused);
     }
 
     private void grow(
@@ -118,11 +117,11 @@ public final class AccountQuotas {
             StreamConfig config,
             Runnable granted,
             Consumer<ApiError> refused) {
-        if (key.limit(account.limits()) < 0) {
+        if (key.limit(limits.get()) < 0) {
             granted.run();
             return;
         }
-        account.host().census().count(account, key, false, count -> {
+        counter.count(key, false, count -> {
             long amount = count.streams().getOrDefault(config.name(), 0L);
             boolean trimmed = key.resource() != QuotaKey.Resource.CONSUMERS && config.maxBytes() > 0;
             take(hold, key, key.count(config, trimmed ? 0 : amount) - key.count(before, amount), granted, refused);
@@ -130,7 +129,7 @@ public final class AccountQuotas {
     }
 
     private void take(Hold hold, QuotaKey key, long amount, Runnable granted, Consumer<ApiError> refused) {
-        if (amount <= 0 || key.limit(account.limits()) < 0) {
+        if (amount <= 0 || key.limit(limits.get()) < 0) {
             granted.run();
             return;
         }

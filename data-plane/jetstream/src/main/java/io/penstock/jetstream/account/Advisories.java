@@ -2,11 +2,10 @@ package io.penstock.jetstream.account;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.consensus.Replica;
-import io.penstock.jetstream.host.ApiCall;
-import io.penstock.jetstream.host.GroupHost;
-import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.state.Headers;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.GoTime;
@@ -24,12 +23,14 @@ public final class Advisories {
     private static final String TYPE = "io.nats.jetstream.advisory.v1.";
     private static final String LETTERS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZ";
 
-    private final GroupHost host;
-    private final HostedAccount account;
+    private final LoopContext context;
 
-    public Advisories(GroupHost host, HostedAccount account) {
-        this.host = host;
-        this.account = account;
+    /** Null while the account is not enabled. */
+    private final InternalClient client;
+
+    Advisories(LoopContext context, InternalClient client) {
+        this.context = context;
+        this.client = client;
     }
 
     private static String subject(String prefix, String stream) {
@@ -41,7 +42,7 @@ public final class Advisories {
     }
 
     private ObjectNode event(String type) {
-        return event(host, type);
+        return event(context, type);
     }
 
     private ObjectNode event(String type, String stream) {
@@ -53,11 +54,11 @@ public final class Advisories {
     }
 
     /** What every advisory begins with. */
-    public static ObjectNode event(GroupHost host, String type) {
+    public static ObjectNode event(LoopContext context, String type) {
         ObjectNode node = JetStreamJson.object();
         node.put("type", type);
-        node.put("id", id(host.random()));
-        node.put("timestamp", GoTime.format(host.loop().now()));
+        node.put("id", id(context.random()));
+        node.put("timestamp", GoTime.format(context.loop().now()));
         return node;
     }
 
@@ -70,14 +71,17 @@ public final class Advisories {
     }
 
     private void send(String subject, ObjectNode node) {
-        if (!host.options().domain().isEmpty()) {
-            node.put("domain", host.options().domain());
+        if (!context.options().domain().isEmpty()) {
+            node.put("domain", context.options().domain());
         }
-        account.send(subject, null, Headers.NONE, JetStreamJson.write(node));
+        if (client != null) {
+            context.touched(client);
+            client.publish(subject, null, Headers.NONE, JetStreamJson.write(node));
+        }
     }
 
     private boolean unheard(String subject) {
-        return !account.hasInterest(subject);
+        return client == null || !client.hasInterest(subject);
     }
 
     /** A stream was created, changed or deleted. */
@@ -182,7 +186,7 @@ public final class Advisories {
     }
 
     private ObjectNode elected(ObjectNode node, List<Replica> replicas) {
-        return withReplicas(node.put("leader", host.options().serverName()), replicas);
+        return withReplicas(node.put("leader", context.options().serverName()), replicas);
     }
 
     /** A stream has no leader and cannot get one. */
@@ -227,7 +231,7 @@ public final class Advisories {
         send(
                 subject,
                 event(TYPE + "api_limit_reached")
-                        .put("server", host.options().serverName())
+                        .put("server", context.options().serverName())
                         .put("dropped", dropped));
     }
 
@@ -249,16 +253,17 @@ public final class Advisories {
     }
 
     /** A request was answered. The tenant does not hear those of the control plane. */
-    public void audit(ApiCall call, byte[] response) {
+    public void audit(String request, byte[] body, MessageOrigin origin, byte[] response) {
         String subject = ADVISORY + "API";
-        if (call.management() || unheard(subject)) {
+        if ((origin != null && origin.management()) || unheard(subject)) {
             return;
         }
-        ObjectNode node = event(TYPE + "api_audit").put("server", host.options().serverName());
-        node.set("client", client(call.origin()));
-        node.put("subject", Subjects.toUtf8(call.subject()));
-        if (call.body().length > 0) {
-            node.put("request", new String(call.body(), StandardCharsets.UTF_8));
+        ObjectNode node =
+                event(TYPE + "api_audit").put("server", context.options().serverName());
+        node.set("client", client(origin));
+        node.put("subject", Subjects.toUtf8(request));
+        if (body.length > 0) {
+            node.put("request", new String(body, StandardCharsets.UTF_8));
         }
         node.put("response", new String(response, StandardCharsets.UTF_8));
         send(subject, node);
@@ -285,7 +290,7 @@ public final class Advisories {
         if (origin.roundTripNanos() > 0) {
             node.put("rtt", origin.roundTripNanos());
         }
-        node.put("server", host.options().serverName());
+        node.put("server", context.options().serverName());
         putText(node, "issuer_key", origin.issuerKey());
         putText(node, "name_tag", origin.nameTag());
         putText(node, "kind", origin.kind());

@@ -1,6 +1,6 @@
 package io.penstock.jetstream.account;
 
-/** How many batches are open and what they hold: of one account, or of the node. Owned by the loop. */
+/** How many batches are open and what they hold: of one account, or of the node. Any thread. */
 public final class BatchRoom {
     /** That of the node; null for that one itself. */
     private final BatchRoom node;
@@ -17,14 +17,14 @@ public final class BatchRoom {
         this.maxBytes = maxBytes;
     }
 
-    public void opened() {
+    public synchronized void opened() {
         open++;
         if (node != null) {
             node.opened();
         }
     }
 
-    public void closed() {
+    public synchronized void closed() {
         open--;
         if (node != null) {
             node.closed();
@@ -32,37 +32,43 @@ public final class BatchRoom {
     }
 
     /** Whether there is room for so many bytes. */
-    public boolean admits(long size) {
+    public synchronized boolean admits(long size) {
         return bytes + size <= maxBytes && (node == null || node.admits(size));
     }
 
-    public void take(long size) {
+    public synchronized void take(long size) {
         bytes += size;
         if (node != null) {
             node.take(size);
         }
     }
 
-    public void give(long size) {
+    public synchronized void give(long size) {
         take(-size);
     }
 
-    public void countFast(int change) {
+    public synchronized void countFast(int change) {
         fast += change;
         if (node != null) {
             node.countFast(change);
         }
     }
 
-    public int fast() {
+    /** How many atomic batches are open and what they hold. */
+    @Override
+    public synchronized String toString() {
+        return open + " batches, " + bytes + " bytes";
+    }
+
+    public synchronized int fast() {
         return fast;
     }
 
-    public int open() {
+    public synchronized int open() {
         return open;
     }
 
-    public long bytes() {
+    public synchronized long bytes() {
         return bytes;
     }
 }

@@ -2,7 +2,6 @@ package io.penstock.jetstream.account;
 
 import io.penstock.broker.internal.InternalClient.InternalHandler;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
-import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.protocol.Subjects;
 import java.util.List;
 import java.util.Map;
@@ -10,10 +9,10 @@ import java.util.TreeMap;
 
 /** What a stream or a consumer listens to. Owned by the loop. */
 public final class Interest {
-    private final HostedAccount account;
+    private final AccountContext account;
     private final Map<String, InternalSubscription> subscriptions = new TreeMap<>();
 
-    public Interest(HostedAccount account) {
+    public Interest(AccountContext account) {
         this.account = account;
     }
 

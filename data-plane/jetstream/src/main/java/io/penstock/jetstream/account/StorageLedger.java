@@ -1,67 +1,67 @@
 package io.penstock.jetstream.account;
 
-import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.StorageType;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
 
-/**
- * Bytes in use by the streams of an account, kept up to date by what changed: asking costs the streams that changed
- * since the last time, not all of them. Owned by the loop.
- */
+/** Bytes and consumers of an account's streams that this node leads. Each loop adds what changed in its turn. Any thread. */
 public final class StorageLedger {
     private static final int MOST_REPLICAS = 5;
 
     private final AtomicLong waitingMemory = new AtomicLong();
     private final AtomicLong waitingStorage = new AtomicLong();
-    private List<StreamLeader> changed = new ArrayList<>();
+    private final AtomicInteger consumers = new AtomicInteger();
 
     /** By number of replicas. */
-    private final long[] memory = new long[MOST_REPLICAS + 1];
+    private final AtomicLongArray memory = new AtomicLongArray(MOST_REPLICAS + 1);
 
-    private final long[] storage = new long[MOST_REPLICAS + 1];
-
-    /** Notes that a stream changed; it calls this once until it is settled. */
-    public void changed(StreamLeader stream) {
-        changed.add(stream);
-    }
-
-    /** Takes the changes into account. */
-    public void settle() {
-        if (changed.isEmpty()) {
-            return;
-        }
-        List<StreamLeader> streams = changed;
-        changed = new ArrayList<>();
-        for (StreamLeader stream : streams) {
-            stream.settle(this);
-        }
-    }
+    private final AtomicLongArray storage = new AtomicLongArray(MOST_REPLICAS + 1);
 
     /** Adds to the sums. */
     public void add(StorageType type, int replicas, long bytes) {
-        of(type)[Math.min(replicas, MOST_REPLICAS)] += bytes;
+        if (bytes != 0) {
+            of(type).addAndGet(Math.min(replicas, MOST_REPLICAS), bytes);
+        }
     }
 
-    private long[] of(StorageType type) {
+    public void addConsumers(int count) {
+        if (count != 0) {
+            consumers.addAndGet(count);
+        }
+    }
+
+    public int consumers() {
+        return consumers.get();
+    }
+
+    private AtomicLongArray of(StorageType type) {
         return type == StorageType.MEMORY ? memory : storage;
     }
 
-    /** Bytes on their way into streams of this kind. Any thread. */
+    /** Bytes on their way into streams of this kind. */
     public AtomicLong waiting(StorageType type) {
         return type == StorageType.MEMORY ? waitingMemory : waitingStorage;
     }
 
     /** Bytes that count for a tier: of its streams, each once; with tier 0 of all streams, each replica. */
-    long used(StorageType type, int tier) {
-        long[] bytes = of(type);
+    public long used(StorageType type, int tier) {
+        AtomicLongArray bytes = of(type);
         if (tier > 0) {
-            return bytes[Math.min(tier, MOST_REPLICAS)];
+            return bytes.get(Math.min(tier, MOST_REPLICAS));
         }
         long sum = 0;
-        for (int replicas = 0; replicas < bytes.length; replicas++) {
-            sum += replicas * bytes[replicas];
+        for (int replicas = 0; replicas <= MOST_REPLICAS; replicas++) {
+            sum += replicas * bytes.get(replicas);
+        }
+        return sum;
+    }
+
+    /** Bytes of all streams, each once. */
+    long stored(StorageType type) {
+        long sum = 0;
+        for (int replicas = 0; replicas <= MOST_REPLICAS; replicas++) {
+            sum += of(type).get(replicas);
         }
         return sum;
     }

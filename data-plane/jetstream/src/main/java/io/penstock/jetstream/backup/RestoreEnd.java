@@ -1,50 +1,54 @@
 package io.penstock.jetstream.backup;
 
+import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.Waiter;
-import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.state.RecordType;
-import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.StreamSet;
 import io.penstock.protocol.jetstream.JsException;
 
 /**
  * The last step of a restore, while nobody else may take the stream's name: one more check, then the record that makes
- * the stream whole, in the log only this node has. Owned by the loop.
+ * the stream whole. Called on the control loop, where the outcome arrives too.
  *
  * @param free lets others have the name; runs when it came to nothing
  * @param whole goes on from the stream that is there, still holding the name
  */
-public record RestoreEnd(RestoreTarget target, RestoreTarget.Outcome outcome, Runnable free, Runnable whole)
-        implements Waiter {
-    /**
-     * Takes the step.
-     *
-     * @param end the body of the record
-     */
-    public void take(GroupHost host, StreamMachine stream, byte[] end) {
+public record RestoreEnd(RestoreTarget target, RestoreTarget.Outcome outcome, Runnable free, Runnable whole) {
+    public void take(LoopContext control, RestoreTarget.Restored restored) {
         try {
-            target.check(stream.store().state().bytes());
+            target.check(restored.bytes());
         } catch (JsException e) {
             free.run();
             outcome.refused(e.error());
             return;
         }
-        host.engine(GroupHost.SOLO).propose(RecordType.IMPORT_END, stream.id(), end, this);
+        Waiter waiter = new Waiter() {
+            @Override
+            public void applied(Object result) {
+                control.loop().execute(() -> ended(result));
+            }
+
+            @Override
+            public void unknown(Throwable cause) {
+                control.loop().execute(() -> {
+                    free.run();
+                    outcome.unknown(cause);
+                });
+            }
+        };
+        GroupContext group = restored.group();
+        group.loop()
+                .execute(() ->
+                        group.propose(RecordType.IMPORT_END, restored.stream().id(), restored.end(), waiter));
     }
 
-    @Override
-    public void applied(Object result) {
+    private void ended(Object result) {
         if (result instanceof StreamSet.Refused refused) {
             free.run();
             outcome.refused(refused.error());
         } else {
             whole.run();
         }
-    }
-
-    @Override
-    public void unknown(Throwable cause) {
-        free.run();
-        outcome.unknown(cause);
     }
 }

@@ -1,11 +1,11 @@
 package io.penstock.jetstream.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.AccountQuotas;
+import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.Waiter;
-import io.penstock.jetstream.host.GroupHost;
-import io.penstock.jetstream.host.HostedAccount;
-import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.state.ByteWriter;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.RestoredStream;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Brings one stream in from an archive: gathers it in a file, verifies all of it, then puts it into the log piece by piece
  * as a stream nobody sees. Only when that is whole does it become a stream; otherwise it is removed. On a thread of its
- * own, which asks the loop for everything that is the loop's.
+ * own, which hands each step to the control loop or to the loop of the group.
  */
 final class RestoreRun {
     private static final Logger LOG = LoggerFactory.getLogger(RestoreRun.class);
@@ -44,8 +44,9 @@ final class RestoreRun {
         void ended(ObjectNode info, ApiError error);
     }
 
-    private final HostedAccount account;
-    private final GroupHost host;
+    private final AccountContext account;
+    private final LoopContext control;
+    private final GroupContext group;
     private final RestoreTarget target;
     private final Receiver receiver;
     private final Staging file;
@@ -53,14 +54,15 @@ final class RestoreRun {
     private final TarSnapshot.Terms tarTerms;
     private final Ending ending;
 
-    /** The stream nobody sees; owned by the loop. */
+    /** The stream nobody sees; owned by the loop of its group. */
     private StreamMachine hidden;
 
-    /** The stream's room in the account's pooled limits until it counts by itself; owned by the loop. */
+    /** The stream's room in the account's pooled limits until it counts by itself; owned by the control loop. */
     private AccountQuotas.Hold room = new AccountQuotas.Hold();
 
     RestoreRun(
-            HostedAccount account,
+            AccountContext account,
+            GroupContext group,
             RestoreTarget target,
             Receiver receiver,
             Staging file,
@@ -68,7 +70,8 @@ final class RestoreRun {
             TarSnapshot.Terms tarTerms,
             Ending ending) {
         this.account = account;
-        this.host = account.host();
+        this.control = account.loopContext();
+        this.group = group;
         this.target = target;
         this.receiver = receiver;
         this.file = file;
@@ -131,13 +134,13 @@ final class RestoreRun {
         ObjectNode shown = info;
         ApiError told = error;
         boolean remove = error != null && !keep;
-        host.loop().execute(() -> {
+        if (remove) {
+            group.loop().execute(this::removeHidden);
+        }
+        control.loop().execute(() -> {
             room.release();
-            if (remove) {
-                removeHidden();
-            }
             ending.ended(shown, told);
-            host.soon();
+            control.soon();
         });
     }
 
@@ -145,7 +148,7 @@ final class RestoreRun {
         StreamConfig config = target.localConfig();
         Archive archive = new Archive(file::read, tarTerms);
         RestoredStream rest =
-                new RestoredStream(account.name(), config, host.loop().now());
+                new RestoredStream(account.name(), config, control.loop().now());
         archive.verify(config, rest, terms.rules(), terms.consumers(), RestoreRun::size);
         byte[] end = archive.end(rest, config);
         if (end.length > MOST_END) {
@@ -169,12 +172,12 @@ final class RestoreRun {
         void run(CompletableFuture<T> done);
     }
 
-    private <T> T onLoop(Step<T> step) throws IOException, InterruptedException {
+    private <T> T onLoop(LoopContext loop, Step<T> step) throws IOException, InterruptedException {
         CompletableFuture<T> done = new CompletableFuture<>();
-        host.loop().execute(() -> {
+        loop.loop().execute(() -> {
             try {
                 step.run(done);
-                host.soon();
+                loop.soon();
             } catch (JsException e) {
                 done.completeExceptionally(new RefusedException(e.error()));
             } catch (RuntimeException e) {
@@ -195,16 +198,15 @@ final class RestoreRun {
         }
     }
 
-    private HostedGroup engine() {
-        HostedGroup engine = host.engine(GroupHost.SOLO);
-        if (engine == null || !engine.leading() || !engine.writable()) {
+    private GroupContext writable() {
+        if (!group.leading() || !group.writable()) {
             throw JsError.STORAGE_RESOURCES_EXCEEDED.raise();
         }
-        return engine;
+        return group;
     }
 
     private void takeRoom(long bytes, int consumers) throws IOException, InterruptedException {
-        onLoop(done -> {
+        onLoop(control, done -> {
             target.check(bytes);
             Consumer<AccountQuotas.Hold> granted = hold -> {
                 room = hold;
@@ -223,10 +225,13 @@ final class RestoreRun {
     private void create(Archive archive, StreamConfig config) throws IOException, InterruptedException {
         StreamConfig bare = config.toBuilder().firstSeq(0).build();
         byte[] body = RestoredStream.creation(
-                account.name(), JetStreamJson.write(bare), host.loop().now());
-        onLoop(done -> {
+                account.name(), JetStreamJson.write(bare), control.loop().now());
+        onLoop(control, done -> {
             target.check(archive.bytes());
-            engine().propose(RecordType.STREAM_CREATE, 0, body, new Waiter() {
+            done.complete(null);
+        });
+        onLoop(group.loopContext(), done -> {
+            writable().propose(RecordType.STREAM_CREATE, 0, body, new Waiter() {
                 @Override
                 public void applied(Object result) {
                     if (result instanceof StreamMachine machine) {
@@ -278,12 +283,12 @@ final class RestoreRun {
             outcome(broken);
         }
         while (receiver.room().behind()) {
-            onLoop(done -> host.loop().schedule(PAUSE_NANOS, () -> done.complete(null)));
+            onLoop(control, done -> control.loop().schedule(PAUSE_NANOS, () -> done.complete(null)));
         }
         if (receiver.room().full()) {
             throw JsError.STORAGE_RESOURCES_EXCEEDED.raise();
         }
-        host.loop().execute(() -> {
+        group.loop().execute(() -> {
             Waiter waiter = new Waiter() {
                 @Override
                 public void applied(Object result) {
@@ -300,7 +305,7 @@ final class RestoreRun {
                 }
             };
             try {
-                engine().propose(RecordType.IMPORT, hidden.id(), body, waiter);
+                writable().propose(RecordType.IMPORT, hidden.id(), body, waiter);
             } catch (JsException e) {
                 waiter.applied(new StreamSet.Refused(e.error()));
             }
@@ -308,35 +313,39 @@ final class RestoreRun {
     }
 
     private ObjectNode complete(byte[] end) throws IOException, InterruptedException {
-        return onLoop(done -> target.complete(hidden, end, new RestoreTarget.Outcome() {
-            @Override
-            public void counted() {
-                room.release();
-            }
+        long bytes =
+                onLoop(group.loopContext(), done -> done.complete(hidden.store().bytes()));
+        RestoreTarget.Restored restored = new RestoreTarget.Restored(group, hidden, bytes, end);
+        return onLoop(
+                control,
+                done -> target.complete(restored, new RestoreTarget.Outcome() {
+                    @Override
+                    public void counted() {
+                        room.release();
+                    }
 
-            @Override
-            public void done(ObjectNode info) {
-                done.complete(info);
-            }
+                    @Override
+                    public void done(ObjectNode info) {
+                        done.complete(info);
+                    }
 
-            @Override
-            public void refused(ApiError error) {
-                done.completeExceptionally(new RefusedException(error));
-            }
+                    @Override
+                    public void refused(ApiError error) {
+                        done.completeExceptionally(new RefusedException(error));
+                    }
 
-            @Override
-            public void unknown(Throwable cause) {
-                done.completeExceptionally(new UnknownException(cause));
-            }
-        }));
+                    @Override
+                    public void unknown(Throwable cause) {
+                        done.completeExceptionally(new UnknownException(cause));
+                    }
+                }));
     }
 
     /** What was brought in is of no use; on the loop. */
     private void removeHidden() {
-        HostedGroup engine = host.engine(GroupHost.SOLO);
-        boolean there = hidden != null && engine != null && engine.streams().get(hidden.id()) == hidden;
-        if (there && hidden.generation() == 0 && engine.writable()) {
-            engine.propose(RecordType.STREAM_DELETE, hidden.id(), new byte[0], Waiter.NOBODY);
+        boolean there = hidden != null && group.streams().get(hidden.id()) == hidden;
+        if (there && hidden.generation() == 0 && group.writable()) {
+            group.propose(RecordType.STREAM_DELETE, hidden.id(), new byte[0], Waiter.NOBODY);
         }
     }
 }

@@ -1,10 +1,11 @@
 package io.penstock.jetstream.backup;
 
+import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.StreamConfig;
 
-/** Where a stream that comes from a backup is to live. Called on the loop. */
+/** Where a stream that comes from a backup is to live. Called on the control loop. */
 public interface RestoreTarget {
     /** The configuration it will have. */
     StreamConfig config();
@@ -25,10 +26,17 @@ public interface RestoreTarget {
     /**
      * Makes the stream whole and shows it to everybody.
      *
-     * @param stream what is there of it, hidden, in the log only this node has
+     */
+    void complete(Restored restored, Outcome outcome);
+
+    /**
+     * A stream whose messages are all in a solo log, and that is still hidden.
+     *
+     * @param stream to be used on the loop of {@code group} only
+     * @param bytes what its messages count for
      * @param end the body of the record that makes it whole
      */
-    void complete(StreamMachine stream, byte[] end, Outcome outcome);
+    record Restored(GroupContext group, StreamMachine stream, long bytes, byte[] end) {}
 
     /** How it went; one of these is told, on the loop. */
     interface Outcome {

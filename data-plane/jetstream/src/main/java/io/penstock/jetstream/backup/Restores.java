@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.EventIds;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
-import io.penstock.jetstream.host.ApiCall;
-import io.penstock.jetstream.host.GroupHost;
-import io.penstock.jetstream.host.HostedAccount;
-import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.state.Headers;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
@@ -43,14 +43,23 @@ public final class Restores {
      */
     public record Terms(UnaryOperator<ConsumerConfig> rules, int consumers, long mostBytes) {}
 
+    /**
+     * A request for a restore.
+     *
+     * @param account on the control loop
+     * @param group the solo log that takes the messages
+     */
+    public record Request(AccountContext account, GroupContext group, byte[] body, MessageOrigin origin) {}
+
     /** Sends the answer to who sends the archive. */
     public interface Answer {
         /**
-         * @param call names where the answer goes
+         * @param subject where the chunks went
+         * @param reply where the answer goes
          * @param info the stream, null when it is not there
          * @param error why it is not, or null
          */
-        void send(ApiCall call, ObjectNode info, ApiError error);
+        void send(String subject, String reply, ObjectNode info, ApiError error);
     }
 
     /**
@@ -59,61 +68,60 @@ public final class Restores {
      * @param started hears where the chunks are to go
      * @throws io.penstock.protocol.jetstream.JsException when it cannot begin
      */
-    public void begin(ApiCall call, RestoreTarget target, Terms terms, Consumer<String> started, Answer answer) {
-        HostedAccount account = call.account();
-        GroupHost host = account.host();
-        HostedGroup engine = host.engine(GroupHost.SOLO);
+    public void begin(Request request, RestoreTarget target, Terms terms, Consumer<String> started, Answer answer) {
+        AccountContext account = request.account();
+        LoopContext control = account.loopContext();
         target.check(0);
         if (!sessions.enter(account)) {
             throw JsError.STREAM_RESTORE.raise(Sessions.tooMany());
         }
         Staging file;
         try {
-            file = Staging.create(host.options().disk(), host.options().storeDirectory());
+            file = Staging.create(control.options().disk(), control.options().storeDirectory());
         } catch (IOException e) {
-            LOG.error("no file for a restore in {}: {}", host.options().storeDirectory(), e.toString());
+            LOG.error("no file for a restore in {}: {}", control.options().storeDirectory(), e.toString());
             sessions.leave(account);
             throw JsError.TEMP_STORAGE_FAILED.raise();
         }
         String name = target.config().name();
-        long start = host.loop().now();
-        Receiver receiver = new Receiver(engine.room(), terms.mostBytes(), reply -> {
+        long start = control.loop().now();
+        Receiver receiver = new Receiver(request.group().room(), terms.mostBytes(), reply -> {
             account.client().publish(reply, null, Headers.NONE, Headers.NONE);
             account.client().flush();
         });
         String subject = "$JS.SNAPSHOT.RESTORE." + Subjects.fromUtf8(name) + "." + EventIds.next();
         InternalSubscription subscription = account.client().subscribe(subject, receiver::take);
-        new RestoreRun(account, target, receiver, file, terms, tarTerms(call, terms), (info, error) -> {
-                    subscription.close();
-                    sessions.leave(account);
-                    ObjectNode ended = JetStreamJson.object();
-                    ended.put("start", GoTime.format(start));
-                    ended.put("end", GoTime.format(host.loop().now()));
-                    ended.put("bytes", receiver.total());
-                    account.advisories().backup(COMPLETE, name, ended, call.origin());
-                    if (receiver.lastReply() != null && account.client() != null) {
-                        ApiCall last = new ApiCall(
-                                account,
-                                subject,
-                                receiver.lastReply(),
-                                Headers.NONE,
-                                Headers.NONE,
-                                call.origin(),
-                                host.loop().steady());
-                        answer.send(last, info, error);
-                    }
-                })
+        new RestoreRun(
+                        account,
+                        request.group(),
+                        target,
+                        receiver,
+                        file,
+                        terms,
+                        tarTerms(request, terms),
+                        (info, error) -> {
+                            subscription.close();
+                            sessions.leave(account);
+                            ObjectNode ended = JetStreamJson.object();
+                            ended.put("start", GoTime.format(start));
+                            ended.put("end", GoTime.format(control.loop().now()));
+                            ended.put("bytes", receiver.total());
+                            account.advisories().backup(COMPLETE, name, ended, request.origin());
+                            if (receiver.lastReply() != null && account.client() != null) {
+                                answer.send(subject, receiver.lastReply(), info, error);
+                            }
+                        })
                 .start();
         started.accept(subject);
-        account.advisories().backup(CREATED, name, JetStreamJson.object(), call.origin());
+        account.advisories().backup(CREATED, name, JetStreamJson.object(), request.origin());
     }
 
-    private static TarSnapshot.Terms tarTerms(ApiCall call, Terms terms) {
-        long node = call.account().host().options().maxStorage();
+    private static TarSnapshot.Terms tarTerms(Request request, Terms terms) {
+        long node = request.group().options().maxStorage();
         long room = terms.mostBytes() < 0 || (node >= 0 && node < terms.mostBytes()) ? node : terms.mostBytes();
         long first;
         try {
-            first = JetStreamJson.read(call.body(), JsonNode.class, false)
+            first = JetStreamJson.read(request.body(), JsonNode.class, false)
                     .at("/state/first_seq")
                     .asLong();
         } catch (InvalidJsonException e) {

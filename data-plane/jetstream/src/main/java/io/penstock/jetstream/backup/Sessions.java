@@ -1,10 +1,10 @@
 package io.penstock.jetstream.backup;
 
-import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.account.AccountContext;
 import java.util.HashMap;
 import java.util.Map;
 
-/** How many backups and restores are under way on a node, each of which has a thread. Owned by the loop. */
+/** How many backups and restores are under way on a node, each of which has a thread. Any thread. */
 public final class Sessions {
     private static final int OF_NODE = 32;
     private static final int OF_ACCOUNT = 8;
@@ -13,7 +13,7 @@ public final class Sessions {
     private int all;
 
     /** Takes a place; false when there is none. */
-    boolean enter(HostedAccount account) {
+    synchronized boolean enter(AccountContext account) {
         if (all >= OF_NODE || byAccount.getOrDefault(account.name(), 0) >= OF_ACCOUNT) {
             return false;
         }
@@ -22,7 +22,7 @@ public final class Sessions {
         return true;
     }
 
-    void leave(HostedAccount account) {
+    synchronized void leave(AccountContext account) {
         all--;
         byAccount.computeIfPresent(account.name(), (name, count) -> count == 1 ? null : count - 1);
     }

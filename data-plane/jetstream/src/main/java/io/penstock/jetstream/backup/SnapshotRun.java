@@ -3,7 +3,7 @@ package io.penstock.jetstream.backup;
 import io.penstock.broker.internal.EventIds;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
-import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.state.Headers;
 import io.penstock.protocol.Subjects;
 import io.penstock.storage.FrozenMessages;
@@ -45,7 +45,7 @@ public final class SnapshotRun {
         }
     }
 
-    private final HostedAccount account;
+    private final AccountContext account;
     private final InternalClient client;
     private final String stream;
     private final String route;
@@ -64,7 +64,7 @@ public final class SnapshotRun {
     private boolean subscribed;
 
     SnapshotRun(
-            HostedAccount account,
+            AccountContext account,
             String stream,
             SnapshotRequest request,
             FrozenMessages messages,
@@ -86,10 +86,10 @@ public final class SnapshotRun {
         Thread.ofPlatform().daemon().name("backup-" + stream).start(() -> {
             String failure = run();
             answers.close();
-            account.host().loop().execute(() -> {
+            account.loopContext().loop().execute(() -> {
                 messages.close();
                 done.accept(failure);
-                account.host().soon();
+                account.loopContext().soon();
             });
         });
     }

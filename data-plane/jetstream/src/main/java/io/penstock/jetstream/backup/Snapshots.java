@@ -1,8 +1,8 @@
 package io.penstock.jetstream.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.jetstream.host.ApiCall;
-import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.state.ConsumerState;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.stream.StreamLeader;
@@ -36,18 +36,18 @@ public final class Snapshots {
      * @throws io.penstock.protocol.jetstream.JsException when there are too many
      */
     public void begin(
-            ApiCall call,
+            MessageOrigin origin,
             StreamLeader stream,
             SnapshotRequest request,
             BiFunction<FrozenMessages, Integer, StreamStateInfo> show,
             Consumer<StreamStateInfo> answer) {
-        HostedAccount account = call.account();
+        AccountContext account = stream.account();
         if (!sessions.enter(account)) {
             throw JsError.STREAM_SNAPSHOT.raise(Sessions.tooMany());
         }
         StreamMachine machine = stream.machine();
         String name = machine.config().name();
-        long now = account.host().loop().now();
+        long now = account.loopContext().loop().now();
         FrozenMessages frozen;
         try {
             frozen = machine.store().freeze();
@@ -66,16 +66,16 @@ public final class Snapshots {
         answer.accept(shown);
         ObjectNode begun = JetStreamJson.object();
         begun.set("state", JetStreamJson.tree(shown));
-        account.advisories().backup(CREATED, name, begun, call.origin());
+        account.advisories().backup(CREATED, name, begun, origin);
         new SnapshotRun(account, name, request, frozen, head).start(failure -> {
             sessions.leave(account);
             ObjectNode ended = JetStreamJson.object();
             ended.put("start", GoTime.format(now));
-            ended.put("end", GoTime.format(account.host().loop().now()));
+            ended.put("end", GoTime.format(account.loopContext().loop().now()));
             if (failure != null) {
                 ended.put("error", failure);
             }
-            account.advisories().backup(COMPLETE, name, ended, call.origin());
+            account.advisories().backup(COMPLETE, name, ended, origin);
         });
     }
 
@@ -85,7 +85,7 @@ public final class Snapshots {
             return committed;
         }
         ConsumerState live = stream.consumer(committed.name()).live().copy();
-        var loop = stream.engine().loop();
+        var loop = stream.group().loop();
         live.pending().shiftDeadlines(loop.now() - loop.steady());
         return live;
     }

@@ -10,12 +10,12 @@ import io.penstock.jetstream.cluster.meta.MetaMachine;
 import io.penstock.jetstream.cluster.rpc.PeerRpc;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.quota.Count;
 import io.penstock.jetstream.quota.Quota;
 import io.penstock.jetstream.quota.QuotaKey;
-import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.quota.StreamAmount;
 import io.penstock.protocol.jetstream.JetStreamJson;
-import io.penstock.protocol.jetstream.StreamConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -49,14 +49,8 @@ public final class ClusterCensus implements Census {
     }
 
     @Override
-    public List<StreamConfig> configs(HostedAccount account) {
-        return machine.state().streams(account.name()).stream()
-                .map(StreamAssignment::config)
-                .toList();
-    }
-
-    @Override
-    public void count(HostedAccount account, QuotaKey key, boolean reclaim, Consumer<Count> result) {
+    public void count(String name, LoopContext asker, QuotaKey key, boolean reclaim, Consumer<Count> result) {
+        HostedAccount account = host.account(name);
         ObjectNode question = PeerRpc.question(QUESTION)
                 .put("account", account.name())
                 .put("resource", key.resource().name())
@@ -103,16 +97,12 @@ public final class ClusterCensus implements Census {
         ObjectNode led = answer.putObject("led");
         ObjectNode followed = answer.putObject("followed");
         Set<String> groups = new HashSet<>();
-        machine.state().each(account.name(), stream -> {
-            groups.add(stream.group());
-            StreamMachine here = account.machine(stream.stream());
-            if (here != null) {
-                ObjectNode amounts = account.stream(stream.stream()) == null ? followed : led;
-                amounts.put(Long.toString(here.generation()), account.quotas().amount(key, here));
-            }
-        });
+        machine.state().each(account.name(), stream -> groups.add(stream.group()));
+        for (StreamAmount here : account.streams().amounts(key)) {
+            (here.led() ? led : followed).put(Long.toString(here.generation()), here.amount());
+        }
         ArrayNode names = answer.putArray("groups");
-        groups.stream().filter(host::leads).forEach(names::add);
+        groups.stream().filter(host.hosts().groups()::leads).forEach(names::add);
         return answer;
     }
 

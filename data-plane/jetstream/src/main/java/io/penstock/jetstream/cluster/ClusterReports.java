@@ -160,7 +160,7 @@ public final class ClusterReports {
         long streams = 0;
         long consumers = 0;
         long messages = 0;
-        for (HostedGroup engine : host.engines()) {
+        for (HostedGroup engine : host.groups()) {
             for (StreamMachine stream : engine.streams().all()) {
                 StreamState state = stream.store().state();
                 boolean inMemory = stream.config().storage() == StorageType.MEMORY && !engine.replicated();
@@ -274,8 +274,8 @@ public final class ClusterReports {
     }
 
     private ObjectNode raft(String name, RaftGroup log, String systemAccount) {
-        HostedGroup engine = host.engine(name);
-        long since = engine == null ? machine.leaderSince() : engine.leaderSince();
+        HostedGroup engine = host.group(name);
+        long since = engine == null ? machine.leaderSince() : engine.context().leaderSince();
         List<Replica> replicas = log.replicas();
         long voters = replicas.stream().filter(Replica::voter).count();
         ObjectNode node = JetStreamJson.object();

@@ -80,7 +80,7 @@ final class Readiness {
                 if (log == null || log.leader().isEmpty()) {
                     return "group " + group.name() + " has no leader";
                 }
-                HostedGroup engine = host.engine(group.name());
+                HostedGroup engine = host.group(group.name());
                 if (log.leader().equals(settings.name()) && (engine == null || !engine.leading())) {
                     return "this server is about to lead group " + group.name();
                 }

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.config;
 
+import io.penstock.protocol.metrics.Latencies;
 import io.penstock.storage.disk.Disk;
 import io.penstock.storage.disk.FileDisk;
 import java.nio.file.Path;
@@ -25,6 +26,10 @@ import java.util.concurrent.atomic.AtomicReference;
  * @param meteringAccount name of the account of the usage stream, which tenants must not crowd out: the server's storage
  *     limit does not apply to it; empty when there is none
  * @param maxPending most bytes of a direct get that names no limit; default 64 MiB
+ * @param loops threads on which groups live, beside the control loop; default one for each core, at most 16
+ * @param memoryBudget bytes of heap for streams, consumers, message ids and pending messages; default 45 % of the heap
+ * @param indexBytes bytes of heap for the index pages of file streams; default an eighth of the heap
+ * @param latencies where durations are recorded
  * @param limits the limits in force; a reload replaces them while JetStream runs
  * @param disk what everything below the store directory is read and written with; default the plain file system
  */
@@ -43,8 +48,18 @@ public record JetStreamOptions(
         String systemAccount,
         String meteringAccount,
         long maxPending,
+        int loops,
+        long memoryBudget,
+        long indexBytes,
+        Latencies latencies,
         AtomicReference<ServerLimits> limits,
         Disk disk) {
+    /** A node has a solo log for each loop, and the journal has places for so many. */
+    public static final int MAX_LOOPS = 64;
+
+    /** Replaces the default number of loops; the tests set it, so that they do not depend on the machine. */
+    private static final String LOOPS_PROPERTY = "penstock.jetstream.loops";
+
     /** Refuses values that make no sense. */
     public JetStreamOptions {
         Objects.requireNonNull(storeDirectory, "storeDirectory");
@@ -60,6 +75,9 @@ public record JetStreamOptions(
         positive(ingestMessages, "max_buffered_msgs");
         positive(ingestBytes, "max_buffered_size");
         positive(syncIntervalNanos, "sync_interval");
+        if (loops < 1 || loops > MAX_LOOPS) {
+            throw new IllegalArgumentException("jetstream loops must be from 1 to " + MAX_LOOPS + ", not " + loops);
+        }
     }
 
     private static void positive(long value, String name) {
@@ -127,6 +145,10 @@ public record JetStreamOptions(
         b.systemAccount = systemAccount;
         b.meteringAccount = meteringAccount;
         b.maxPending = maxPending;
+        b.loops = loops;
+        b.memoryBudget = memoryBudget;
+        b.indexBytes = indexBytes;
+        b.latencies = latencies;
         b.batches = batches();
         b.disk = disk;
         return b;
@@ -154,6 +176,11 @@ public record JetStreamOptions(
         private int ingestMessages = 100_000;
         private long ingestBytes = 128L << 20;
         private long maxPending = 64L << 20;
+        private int loops = Integer.getInteger(
+                LOOPS_PROPERTY, Math.min(16, Runtime.getRuntime().availableProcessors()));
+        private long memoryBudget = Runtime.getRuntime().maxMemory() / 100 * 45;
+        private long indexBytes = Runtime.getRuntime().maxMemory() / 8;
+        private Latencies latencies = Latencies.NONE;
         private BatchLimits batches = BatchLimits.DEFAULT;
         private Disk disk = FileDisk.INSTANCE;
 
@@ -259,6 +286,26 @@ public record JetStreamOptions(
             return this;
         }
 
+        public Builder loops(int value) {
+            this.loops = value;
+            return this;
+        }
+
+        public Builder memoryBudget(long value) {
+            this.memoryBudget = value;
+            return this;
+        }
+
+        public Builder indexBytes(long value) {
+            this.indexBytes = value;
+            return this;
+        }
+
+        public Builder latencies(Latencies value) {
+            this.latencies = value;
+            return this;
+        }
+
         public Builder batches(BatchLimits value) {
             this.batches = value;
             return this;
@@ -285,6 +332,10 @@ public record JetStreamOptions(
                     systemAccount,
                     meteringAccount,
                     maxPending,
+                    loops,
+                    memoryBudget,
+                    indexBytes,
+                    latencies,
                     new AtomicReference<>(new ServerLimits(
                             maxMemory,
                             maxStorage,

@@ -1,7 +1,7 @@
 package io.penstock.jetstream.consumer;
 
-import io.penstock.jetstream.host.HostedAccount;
-import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.state.ConsumerState;
 import io.penstock.jetstream.state.PendingSet;
 import io.penstock.jetstream.state.StreamMachine;
@@ -23,7 +23,11 @@ final class AckSampler {
 
     /** Reports the acknowledgement of this entry when it is picked. */
     static void report(
-            HostedGroup engine, HostedAccount account, String stream, ConsumerState consumer, PendingSet.Entry entry) {
+            GroupContext engine,
+            AccountContext account,
+            String stream,
+            ConsumerState consumer,
+            PendingSet.Entry entry) {
         if (!picks(consumer.config().sampleFreq(), engine.random())) {
             return;
         }

@@ -1,8 +1,8 @@
 package io.penstock.jetstream.consumer;
 
+import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.Interest;
-import io.penstock.jetstream.host.HostedAccount;
-import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.state.ByteWriter;
 import io.penstock.jetstream.state.ConsumerOps;
 import io.penstock.jetstream.state.ConsumerState;
@@ -11,7 +11,6 @@ import io.penstock.jetstream.state.PendingSet;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.StreamSet;
-import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerConfig;
@@ -31,9 +30,10 @@ public final class ConsumerLeader {
 
     private static final long OPS_BYTES = 32 << 10;
 
-    private final HostedGroup engine;
-    private final StreamLeader stream;
-    private final HostedAccount account;
+    private final GroupContext engine;
+    private final ConsumerGroup shared;
+    private final ConsumedStream stream;
+    private final AccountContext account;
     private final ConsumerOps ops = new ConsumerOps();
     private final RedeliveryQueue redeliveries = new RedeliveryQueue();
     private final Interest acks;
@@ -58,8 +58,9 @@ public final class ConsumerLeader {
     private final ConsumerTimers timers;
     private final ReplayPace pace = new ReplayPace();
 
-    public ConsumerLeader(HostedGroup engine, StreamLeader stream, ConsumerState committed) {
-        this.engine = engine;
+    public ConsumerLeader(ConsumerGroup shared, ConsumedStream stream, ConsumerState committed) {
+        this.shared = shared;
+        this.engine = shared.context();
         this.stream = stream;
         this.account = stream.account();
         this.acks = new Interest(account);
@@ -106,7 +107,7 @@ public final class ConsumerLeader {
             push = null;
         }
         timers.stop();
-        engine.forget(this);
+        shared.forget(this);
     }
 
     /** The configuration changed. */
@@ -130,7 +131,7 @@ public final class ConsumerLeader {
      * A copy that may run ahead of the log. Its deadlines are by this node's steady clock: a wall clock set wrong for a
      * moment must not hold up redeliveries once it is right again.
      */
-    private static ConsumerState ahead(HostedGroup engine, ConsumerState committed) {
+    private static ConsumerState ahead(GroupContext engine, ConsumerState committed) {
         ConsumerState copy = committed.copy();
         copy.pending().shiftDeadlines(engine.loop().steady() - engine.logTime());
         return copy;
@@ -201,7 +202,7 @@ public final class ConsumerLeader {
     /** Lets the consumer look for something to hand out before the turn ends. */
     void wake() {
         if (started) {
-            engine.ready(this);
+            shared.dispatcher().ready(this);
         }
     }
 
@@ -368,7 +369,7 @@ public final class ConsumerLeader {
         } else {
             // The answer promises that the acknowledgement outlives a crash, so it waits for the log.
             ackReplies.add(reply);
-            engine.progress(this, true);
+            shared.progress().of(this, true);
         }
     }
 
@@ -458,7 +459,7 @@ public final class ConsumerLeader {
     private void note(Runnable write) {
         if (tracked) {
             write.run();
-            engine.progress(this, ops.length() > OPS_BYTES);
+            shared.progress().of(this, ops.length() > OPS_BYTES);
         }
     }
 
@@ -524,7 +525,7 @@ public final class ConsumerLeader {
     /** Nobody used the consumer for longer than it allows. */
     void abandoned() {
         byte[] body = new ByteWriter(32).text(name()).toBytes();
-        engine.propose(RecordType.CONSUMER_DELETE, stream.id(), body, result -> {
+        engine.propose(RecordType.CONSUMER_DELETE, stream.machine().id(), body, result -> {
             if (Boolean.TRUE.equals(result)) {
                 account.advisories().consumer("DELETED", streamName(), name(), "delete");
             } else {

@@ -1,7 +1,7 @@
 package io.penstock.jetstream.consumer;
 
 import io.penstock.consensus.GroupLoop;
-import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.state.PendingSet;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +21,7 @@ final class ConsumerTimers {
     private static final long LONGEST_WAIT = 86_400_000_000_000L;
 
     private final ConsumerLeader consumer;
-    private final HostedAccount account;
+    private final AccountContext account;
     private final GroupLoop loop;
     private boolean running;
     private GroupLoop.Timer deadline;
@@ -35,10 +35,10 @@ final class ConsumerTimers {
     /** Whether the inactivity timer waits for pending messages, and must be set again when one is acknowledged. */
     private boolean waitsForAcks;
 
-    ConsumerTimers(ConsumerLeader consumer, HostedAccount account) {
+    ConsumerTimers(ConsumerLeader consumer, AccountContext account) {
         this.consumer = consumer;
         this.account = account;
-        this.loop = account.host().loop();
+        this.loop = account.loopContext().loop();
     }
 
     /** Sets every timer from the consumer's state and configuration. None runs while the account is suspended. */

@@ -1,6 +1,6 @@
 package io.penstock.jetstream.consumer;
 
-import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.state.Headers;
 import io.penstock.storage.StoredMessage;
 
@@ -34,7 +34,7 @@ record Outgoing(String subject, String reply, byte[] headers, byte[] payload) {
     }
 
     /** Hands it to the subscribers of {@code route}; answers whether there were any. */
-    boolean deliver(HostedAccount account, String route) {
+    boolean deliver(AccountContext account, String route) {
         return account.deliver(route, subject, reply, headers, payload);
     }
 

@@ -1,7 +1,7 @@
 package io.penstock.jetstream.consumer;
 
 import io.penstock.consensus.GroupLoop;
-import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.state.Headers;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.GoTime;
@@ -16,14 +16,14 @@ import java.util.Iterator;
  */
 final class PullQueue {
     private final ConsumerLeader consumer;
-    private final HostedAccount account;
+    private final AccountContext account;
     private final GroupLoop loop;
     private final ArrayDeque<PullWaiter> waiting = new ArrayDeque<>();
     private GroupLoop.Timer timer;
     private long timerAt = Long.MAX_VALUE;
     private long lastActive;
 
-    PullQueue(ConsumerLeader consumer, HostedAccount account, GroupLoop loop) {
+    PullQueue(ConsumerLeader consumer, AccountContext account, GroupLoop loop) {
         this.consumer = consumer;
         this.account = account;
         this.loop = loop;

@@ -2,8 +2,8 @@ package io.penstock.jetstream.consumer;
 
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.consensus.GroupLoop;
-import io.penstock.jetstream.host.HostedAccount;
-import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.state.Headers;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ConsumerConfig;
@@ -20,8 +20,8 @@ final class PushDelivery {
     private static final String TOKEN_LETTERS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
     private final ConsumerLeader consumer;
-    private final HostedGroup engine;
-    private final HostedAccount account;
+    private final GroupContext engine;
+    private final AccountContext account;
     private String subject;
     private InternalSubscription watch;
     private boolean active;
@@ -38,7 +38,7 @@ final class PushDelivery {
     /** The earliest time at which the rate allows another message. */
     private long rateFree;
 
-    PushDelivery(ConsumerLeader consumer, HostedGroup engine, HostedAccount account) {
+    PushDelivery(ConsumerLeader consumer, GroupContext engine, AccountContext account) {
         this.consumer = consumer;
         this.engine = engine;
         this.account = account;

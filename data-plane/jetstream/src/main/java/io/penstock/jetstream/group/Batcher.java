@@ -2,42 +2,53 @@ package io.penstock.jetstream.group;
 
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.ReplicatedLog;
+import io.penstock.jetstream.loop.Countdown;
 import io.penstock.jetstream.state.ByteWriter;
-import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamSet;
 import io.penstock.storage.StorageException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Gathers records into log entries. There is no timer: while an entry is on its way, the next one fills, so that batches
- * grow with the load and a lone record waits for nothing. Owned by the loop.
+ * grow with the load and a lone record waits for nothing.
+ *
+ * <p>Each account's records wait in a queue of their own and keep their order. Entries are filled from the queues by
+ * deficit round robin, so a record does not wait behind the backlog of another account. Owned by the loop.
  */
-public final class Batcher {
+final class Batcher {
     private static final Logger LOG = LoggerFactory.getLogger(Batcher.class);
+
     private static final int FULL_BYTES = 256 << 10;
     private static final int FULL_RECORDS = 1_000;
     private static final int FULL_ENTRIES_IN_FLIGHT = 4;
-    private static final int FIRST_CAPACITY = 4 << 10;
+
+    /** What an account may put into an entry in one round. */
+    private static final int QUANTUM_BYTES = 32 << 10;
+
+    /** The least that a record counts for in a round, since applying a small one takes time too. */
+    private static final int LEAST_COST_BYTES = FULL_BYTES / FULL_RECORDS;
+
+    private static final int MAX_LENGTH_BYTES = 5;
 
     /** An entry and those who wait for its records, by position. */
-    public static final class Entry {
-        private final ByteWriter bytes;
-        private final List<Waiter> waiters = new ArrayList<>();
+    static final class Entry {
+        private final List<Waiter> waiters;
         private final List<Runnable> followers = new ArrayList<>();
+        private final List<Lane> lanes = new ArrayList<>(2);
 
-        /** Whether none of its records needs the disk forced: one that does has it forced for all. */
-        private boolean async = true;
-
-        private Entry(int capacity) {
-            bytes = new ByteWriter(capacity);
+        private Entry(int records) {
+            waiters = new ArrayList<>(records);
         }
 
         /** Tells who waits for a record what came of it. */
-        public void answer(int position, Object result) {
+        void answer(int position, Object result) {
             Waiter waiter = waiters.get(position);
             try {
                 if (result == StreamSet.MOVING) {
@@ -53,143 +64,208 @@ public final class Batcher {
         }
 
         /** Tells all who wait that the entry may have been committed or not. */
-        public void unknown(Throwable cause) {
+        void unknown(Throwable cause) {
             waiters.forEach(waiter -> waiter.unknown(cause));
         }
 
         /** Tells all who wait that the entry is not in the log and never will be. */
-        public void notProposed(Throwable cause) {
+        void notProposed(Throwable cause) {
             waiters.forEach(waiter -> waiter.notProposed(cause));
         }
+    }
 
-        int length() {
-            return bytes.length();
-        }
+    /** An action that waits for the first {@code records} that its lane ever got. */
+    private record Follower(long records, Runnable action) {}
 
-        /** What waits for the outcome of this entry and of all before it. */
-        public List<Runnable> followers() {
-            return followers;
+    /** One account's records that have no outcome yet. */
+    private static final class Lane {
+        private final String account;
+        private final ArrayDeque<byte[]> records = new ArrayDeque<>();
+        private final ArrayDeque<Waiter> waiters = new ArrayDeque<>();
+        private final ArrayDeque<Follower> followers = new ArrayDeque<>();
+        private long taken;
+        private long deficit;
+
+        /** The last entry with a record of this lane, while it is on its way. */
+        private Entry last;
+
+        Lane(String account) {
+            this.account = account;
         }
     }
 
     private final GroupLoop loop;
     private final ReplicatedLog log;
-    private final ArrayDeque<Entry> full = new ArrayDeque<>();
-    private Entry current;
+    private final Map<String, Lane> lanes = new LinkedHashMap<>();
 
-    /** The last entry proposed, null when none is on its way; its outcome comes after those of all before it. */
-    private Entry last;
+    /** The lanes with records, the one whose turn is next first. */
+    private final ArrayDeque<Lane> round = new ArrayDeque<>();
 
-    private int capacity = FIRST_CAPACITY;
+    /** The records of the entry that is being filled. */
+    private final List<byte[]> chosen = new ArrayList<>();
+
+    private int waitingRecords;
+    private long waitingBytes;
     private int inFlight;
     private long lastTime;
 
-    public Batcher(GroupLoop loop, ReplicatedLog log) {
+    Batcher(GroupLoop loop, ReplicatedLog log) {
         this.loop = loop;
         this.log = log;
     }
 
     /** Adds a record that is already encoded: type, stream, body. */
-    public void add(byte[] record, Waiter waiter) {
-        Entry entry = open();
-        entry.bytes.varint(record.length).raw(record, 0, record.length);
-        added(entry, waiter);
-    }
-
-    /** Adds a record with this body. */
-    public void add(RecordType type, long stream, byte[] body, Waiter waiter) {
-        ByteWriter head = new ByteWriter(body.length + 12);
-        head.u8(type.code());
-        if (type != RecordType.STREAM_CREATE) {
-            head.varint(stream);
+    void add(String account, byte[] record, Waiter waiter) {
+        Lane lane = lanes.computeIfAbsent(account, Lane::new);
+        if (lane.records.isEmpty()) {
+            round.add(lane);
         }
-        head.raw(body, 0, body.length);
-        Entry entry = open();
-        entry.bytes.varint(head.length()).raw(head.array(), 0, head.length());
-        added(entry, waiter);
+        lane.records.add(record);
+        lane.waiters.add(waiter);
+        waitingRecords++;
+        waitingBytes += record.length;
     }
 
-    private Entry open() {
-        if (current == null) {
-            current = new Entry(capacity);
-        }
-        return current;
-    }
-
-    private void added(Entry entry, Waiter waiter) {
-        entry.waiters.add(waiter);
-        entry.async = entry.async && waiter.async();
-        if (entry.length() >= FULL_BYTES || entry.waiters.size() >= FULL_RECORDS) {
-            full.add(entry);
-            current = null;
-        }
-    }
-
-    /** Runs this after everything added so far has its outcome; at once when nothing is on its way. */
-    public void afterPending(Runnable action) {
-        Entry newest = current != null ? current : full.isEmpty() ? last : full.getLast();
-        if (idle()) {
+    /** Runs this after the account's records so far have their outcome; at once when it has none on their way. */
+    void afterPending(String account, Runnable action) {
+        Lane lane = lanes.get(account);
+        if (lane == null) {
             action.run();
+        } else if (lane.records.isEmpty()) {
+            lane.last.followers.add(action);
         } else {
-            newest.followers.add(action);
+            lane.followers.add(new Follower(lane.taken + lane.records.size(), action));
         }
     }
 
-    public boolean isEmpty() {
-        return current == null && full.isEmpty();
+    /** Runs this after all records so far have their outcome. */
+    void afterAllPending(Runnable action) {
+        Countdown countdown = new Countdown(action);
+        List.copyOf(lanes.keySet()).forEach(account -> afterPending(account, countdown.part()));
+        countdown.start();
     }
 
-    public boolean idle() {
+    boolean isEmpty() {
+        return waitingRecords == 0;
+    }
+
+    boolean idle() {
         return inFlight == 0 && isEmpty();
     }
 
     /** Proposes what may go now. */
-    public void pump() {
-        while (!full.isEmpty() && inFlight < FULL_ENTRIES_IN_FLIGHT) {
-            propose(full.remove());
+    void pump() {
+        while (waitingRecords > 0 && (inFlight == 0 || (inFlight < FULL_ENTRIES_IN_FLIGHT && hasFullEntry()))) {
+            propose(fill());
         }
-        if (current != null && inFlight == 0) {
-            Entry entry = current;
-            current = null;
-            propose(entry);
+    }
+
+    private boolean hasFullEntry() {
+        return waitingBytes >= FULL_BYTES || waitingRecords >= FULL_RECORDS;
+    }
+
+    private Entry fill() {
+        Entry entry = new Entry(Math.min(waitingRecords, FULL_RECORDS));
+        long enough = waitingBytes - FULL_BYTES;
+        while (!round.isEmpty() && waitingBytes > enough && chosen.size() < FULL_RECORDS) {
+            Lane lane = round.remove();
+            lane.deficit += QUANTUM_BYTES;
+            while (!lane.records.isEmpty() && cost(lane) <= lane.deficit && chosen.size() < FULL_RECORDS) {
+                lane.deficit -= cost(lane);
+                take(lane, entry);
+            }
+            if (lane.records.isEmpty()) {
+                lane.deficit = 0;
+            } else {
+                lane.deficit = Math.min(lane.deficit, cost(lane));
+                round.add(lane);
+            }
+        }
+        return entry;
+    }
+
+    private static int cost(Lane lane) {
+        return Math.max(LEAST_COST_BYTES, lane.records.element().length);
+    }
+
+    private void take(Lane lane, Entry entry) {
+        byte[] record = lane.records.remove();
+        chosen.add(record);
+        entry.waiters.add(lane.waiters.remove());
+        waitingRecords--;
+        waitingBytes -= record.length;
+        lane.taken++;
+        if (lane.last != entry) {
+            lane.last = entry;
+            entry.lanes.add(lane);
+        }
+        while (!lane.followers.isEmpty() && lane.followers.element().records() <= lane.taken) {
+            entry.followers.add(lane.followers.remove().action());
         }
     }
 
     private void propose(Entry entry) {
+        int size = 0;
+        // One record that needs the disk forced has it forced for all.
+        boolean async = true;
+        for (int i = 0; i < chosen.size(); i++) {
+            size += MAX_LENGTH_BYTES + chosen.get(i).length;
+            async = async && entry.waiters.get(i).async();
+        }
+        ByteWriter bytes = new ByteWriter(size + 2 * MAX_LENGTH_BYTES);
+        for (byte[] record : chosen) {
+            bytes.varint(record.length).raw(record, 0, record.length);
+        }
+        chosen.clear();
         long time = Math.max(loop.now(), lastTime + 1);
         lastTime = time + entry.waiters.size();
-        capacity = Math.max(FIRST_CAPACITY, Math.min(FULL_BYTES * 2, entry.length() * 2));
         inFlight++;
-        last = entry;
-        log.propose(time, entry.bytes.array(), entry.length(), entry, entry.async);
+        log.propose(time, bytes.array(), bytes.length(), entry, async);
     }
 
-    /** An entry of ours has its outcome. */
-    public void settled() {
-        if (--inFlight == 0) {
-            last = null;
+    /** An entry of ours has its outcome; what waited for it is added to {@code released}. */
+    void settled(Entry entry, Collection<Runnable> released) {
+        inFlight--;
+        released.addAll(entry.followers);
+        for (Lane lane : entry.lanes) {
+            if (lane.last == entry) {
+                lane.last = null;
+                dropIfIdle(lane);
+            }
+        }
+    }
+
+    private void dropIfIdle(Lane lane) {
+        if (lane.last == null && lane.records.isEmpty()) {
+            lanes.remove(lane.account, lane);
         }
     }
 
     /** Entries from elsewhere carry later times; ours must not fall behind. */
-    public void sawTime(long time) {
+    void sawTime(long time) {
         lastTime = Math.max(lastTime, time);
     }
 
     /** The time of the log, which never goes back: the wall clock's unless entries carry later ones. */
-    public long logTime() {
+    long logTime() {
         return Math.max(loop.now(), lastTime);
     }
 
     /** Drops everything that was not proposed, and tells those who wait. */
-    public void abandon(Throwable cause) {
-        List<Entry> dropped = new ArrayList<>(full);
-        if (current != null) {
-            dropped.add(current);
+    void abandon(Throwable cause) {
+        Entry dropped = new Entry(waitingRecords);
+        for (Lane lane : round) {
+            dropped.waiters.addAll(lane.waiters);
+            lane.followers.forEach(follower -> dropped.followers.add(follower.action()));
+            lane.records.clear();
+            lane.waiters.clear();
+            lane.followers.clear();
+            dropIfIdle(lane);
         }
-        full.clear();
-        current = null;
-        dropped.forEach(entry -> entry.notProposed(cause));
-        dropped.forEach(entry -> entry.followers.forEach(Runnable::run));
+        round.clear();
+        waitingRecords = 0;
+        waitingBytes = 0;
+        dropped.notProposed(cause);
+        dropped.followers.forEach(Runnable::run);
     }
 }

@@ -5,8 +5,8 @@ import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.Replica;
 import io.penstock.consensus.ReplicatedLog;
 import io.penstock.consensus.ReplicatedLog.Role;
-import io.penstock.jetstream.host.HostedGroup;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /**
  * Whether a replica is close enough to its leader to answer reads. A follower finds out by asking the leader for its
@@ -22,7 +22,8 @@ public final class Freshness {
     /** A follower that has not caught up with the leader for so long answers no reads. */
     private static final long MOST_BEHIND_NANOS = 10_000_000_000L;
 
-    private final HostedGroup engine;
+    private final boolean replicated;
+    private final BooleanSupplier expelled;
     private final GroupLoop loop;
     private final ReplicatedLog log;
     private final Runnable changed;
@@ -38,10 +39,11 @@ public final class Freshness {
     private long withoutQuorumAt;
 
     /** @param changed hears that {@link #current} has changed */
-    public Freshness(HostedGroup engine, Runnable changed) {
-        this.engine = engine;
-        this.loop = engine.loop();
-        this.log = engine.log();
+    Freshness(GroupLoop loop, ReplicatedLog log, boolean replicated, BooleanSupplier expelled, Runnable changed) {
+        this.loop = loop;
+        this.log = log;
+        this.replicated = replicated;
+        this.expelled = expelled;
         this.changed = changed;
         this.caughtUpAt = loop.steady() - MOST_BEHIND_NANOS;
         this.withoutQuorumAt = caughtUpAt;
@@ -56,7 +58,7 @@ public final class Freshness {
         if (next != Role.CANDIDATE && next != Role.FOLLOWER) {
             set(next == Role.LEADER);
         }
-        if (engine.replicated() && log instanceof RaftGroup group) {
+        if (replicated && log instanceof RaftGroup group) {
             look(group);
         }
     }
@@ -98,7 +100,7 @@ public final class Freshness {
     }
 
     private boolean lacksQuorum(RaftGroup group) {
-        if (engine.host().assignments().expelled()) {
+        if (expelled.getAsBoolean()) {
             // The members it knows are those of the past.
             return false;
         }

@@ -2,14 +2,16 @@ package io.penstock.jetstream.host;
 
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.jetstream.state.Headers;
+import java.util.function.Consumer;
 
 /**
  * A request to the API.
  *
+ * @param account the account on the loop that has the request now
  * @param subject the subject without a domain: begins with {@code $JS.API.}
  * @param reply where the answer goes; null when nobody wants one
- * @param heard when it reached this node, by its steady clock: who leads only since then lets it be, for whoever led then
- *     answers it, and nothing is done twice
+ * @param heard when it reached this node, by its steady clock. A node that leads only since then ignores it, because the
+ *     former leader answers it
  */
 public record ApiCall(
         HostedAccount account,
@@ -29,18 +31,13 @@ public record ApiCall(
         return origin != null && origin.management();
     }
 
-    /** The token of the subject that names a stream, as it stands there; null when there is none. */
-    public static String stream(String subject) {
-        String[] tokens = subject.split("\\.", -1);
-        if (tokens.length < 5) {
-            return null;
-        }
-        boolean deeper = switch (tokens[2] + "." + tokens[3]) {
-            case "STREAM.MSG", "STREAM.PEER", "STREAM.LEADER", "CONSUMER.DURABLE", "CONSUMER.MSG", "CONSUMER.LEADER" ->
-                true;
-            default -> false;
-        };
-        int at = deeper ? 5 : 4;
-        return at < tokens.length ? tokens[at] : null;
+    /** The same request, to be answered from the loop of {@code other}. */
+    public ApiCall on(HostedAccount other) {
+        return other == account ? this : new ApiCall(other, subject, reply, headers, body, origin, heard);
+    }
+
+    /** Runs {@code action} with this request on the loop of another host, and ends the turn there. */
+    public void continueOn(GroupHost host, Consumer<ApiCall> action) {
+        host.execute(() -> action.accept(on(host.account(account.name()))));
     }
 }

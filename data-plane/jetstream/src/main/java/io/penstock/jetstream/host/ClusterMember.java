@@ -4,7 +4,7 @@ import io.penstock.jetstream.assignment.Assignments;
 import java.util.concurrent.CompletableFuture;
 
 /** The cluster's metadata at work on this node. */
-public interface ClusterMember extends Assignments, ClusterApi {
+public interface ClusterMember extends Assignments, StreamCatalog {
     /** Begins: opens the groups this node takes part in, tells of streams. On the loop. */
     void start();
 

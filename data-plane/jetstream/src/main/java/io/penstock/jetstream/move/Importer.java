@@ -2,8 +2,10 @@ package io.penstock.jetstream.move;
 
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.group.PeerQuestion;
+import io.penstock.jetstream.group.PeerRequests;
 import io.penstock.jetstream.group.Waiter;
-import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.state.ByteWriter;
 import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.RecordType;
@@ -27,17 +29,19 @@ final class Importer {
 
     private static final int MOST = 64 << 20;
 
-    private final HostedGroup engine;
+    private final GroupContext engine;
+    private final PeerRequests peers;
     private final StreamAssignment assignment;
     private final LeaderLocator source;
     private boolean fenced;
     private boolean closed;
     private GroupLoop.Timer timer;
 
-    Importer(HostedGroup engine, StreamAssignment assignment) {
+    Importer(GroupContext engine, PeerRequests peers, StreamAssignment assignment) {
         this.engine = engine;
         this.assignment = assignment;
-        this.source = new LeaderLocator(engine.host());
+        this.peers = peers;
+        this.source = new LeaderLocator(engine, peers);
     }
 
     void start() {
@@ -72,10 +76,9 @@ final class Importer {
         if (stream == null) {
             later(PAUSE);
         } else if (stream.phase() == Phase.IMPORTING) {
-            ask(Exporter.MESSAGES, stream.store().state().lastSequence(), this::messages);
+            ask(PeerQuestion.Kind.MESSAGES, stream.store().state().lastSequence(), this::messages);
         } else {
-            engine.host()
-                    .assignments()
+            engine.assignments()
                     .moved(assignment.account(), assignment.stream(), assignment.generation(), assignment.version());
             later(REMINDER);
         }
@@ -85,11 +88,10 @@ final class Importer {
         void take(byte[] answer);
     }
 
-    private void ask(int question, long number, Answer answer) {
+    private void ask(PeerQuestion.Kind question, long number, Answer answer) {
         String node = source.leader(assignment.group());
-        byte[] request = Exporter.question(question, assignment.group(), assignment.generation(), number);
-        var _ = engine.host()
-                .ask(node, request)
+        byte[] request = question.encode(assignment.group(), assignment.generation(), number);
+        var _ = peers.ask(node, request)
                 .whenComplete((bytes, failure) -> engine.loop().execute(() -> {
                     if (closed) {
                         return;
@@ -115,14 +117,14 @@ final class Importer {
                 }
             });
         } else if (fenced) {
-            ask(Exporter.REST, 0, this::rest);
+            ask(PeerQuestion.Kind.REST, 0, this::rest);
         } else {
             fence();
         }
     }
 
     private void fence() {
-        ask(Exporter.FENCE, assignment.version(), done -> {
+        ask(PeerQuestion.Kind.FENCE, assignment.version(), done -> {
             fenced = true;
             step();
         });

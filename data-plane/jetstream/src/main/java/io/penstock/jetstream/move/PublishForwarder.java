@@ -1,9 +1,12 @@
 package io.penstock.jetstream.move;
 
 import io.penstock.jetstream.assignment.StreamAssignment;
-import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.group.PeerQuestion;
+import io.penstock.jetstream.group.PeerRequests;
 import io.penstock.jetstream.state.ByteWriter;
 import io.penstock.jetstream.stream.ForwardedPublishes;
+import io.penstock.jetstream.stream.Forwarder;
 import io.penstock.jetstream.stream.Incoming;
 import io.penstock.jetstream.stream.PublishCommand;
 import io.penstock.jetstream.stream.StreamLeader;
@@ -17,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * What the leader of a group still does for a stream that another group has by now: it goes on hearing what is published
  * until the other is sure to hear it, and passes that on. So there is no moment at which nobody hears. Owned by the loop.
  */
-public final class PublishForwarder {
+public final class PublishForwarder implements Forwarder {
     private static final Logger LOG = LoggerFactory.getLogger(PublishForwarder.class);
     private static final long PAUSE = 50_000_000L;
 
@@ -35,7 +38,8 @@ public final class PublishForwarder {
     /** The other side's answer when it has taken what it was passed. */
     static final byte TAKEN = 1;
 
-    private final HostedGroup engine;
+    private final GroupContext engine;
+    private final PeerRequests peers;
     private final StreamLeader stream;
     private final List<String> subjects;
     private final long generation;
@@ -59,12 +63,14 @@ public final class PublishForwarder {
      * @param subjects what the stream takes in the other group
      * @param leave has the stream removed from this group
      */
-    PublishForwarder(HostedGroup engine, StreamLeader stream, List<String> subjects, Runnable leave) {
+    PublishForwarder(
+            GroupContext engine, PeerRequests peers, StreamLeader stream, List<String> subjects, Runnable leave) {
         this.engine = engine;
         this.stream = stream;
         this.subjects = subjects;
         this.generation = stream.machine().generation();
-        this.whereabouts = new LeaderLocator(engine.host());
+        this.peers = peers;
+        this.whereabouts = new LeaderLocator(engine, peers);
         this.leave = leave;
     }
 
@@ -89,9 +95,9 @@ public final class PublishForwarder {
 
     /** Where the stream is by now, empty when it is nowhere else. */
     private String group() {
-        StreamAssignment now = engine.host().assignments().get(stream.account().name(), stream.name());
+        StreamAssignment now = engine.assignments().get(stream.account().name(), stream.name());
         boolean elsewhere =
-                now != null && now.generation() == generation && !now.group().equals(engine.assignedGroup());
+                now != null && now.generation() == generation && !now.group().equals(engine.assignedName());
         return elsewhere ? now.group() : "";
     }
 
@@ -100,9 +106,8 @@ public final class PublishForwarder {
         if (closed || gone || group.isEmpty()) {
             return;
         }
-        byte[] question = Exporter.question(Exporter.ARRIVED, group, generation, 0);
-        var _ = engine.host()
-                .ask(whereabouts.leader(group), question)
+        byte[] question = PeerQuestion.Kind.ARRIVED.encode(group, generation, 0);
+        var _ = peers.ask(whereabouts.leader(group), question)
                 .whenComplete((answer, failure) -> engine.loop().execute(() -> {
                     if (failure == null) {
                         arrived();
@@ -127,6 +132,7 @@ public final class PublishForwarder {
     }
 
     /** A message came that is for the other group. */
+    @Override
     public void take(Incoming command) {
         if (command instanceof PublishCommand message && message.batch() == null && !closed) {
             waiting.add(message);
@@ -137,6 +143,7 @@ public final class PublishForwarder {
     }
 
     /** The stream is gone from this group. */
+    @Override
     public void gone() {
         gone = true;
         if (arrived) {
@@ -167,12 +174,11 @@ public final class PublishForwarder {
             close();
             return;
         }
-        byte[] head = Exporter.question(Exporter.PASS_ON, group, generation, 0);
+        byte[] head = PeerQuestion.Kind.PASS_ON.encode(group, generation, 0);
         ByteWriter out = new ByteWriter(1024).raw(head, 0, head.length).bool(ending && waiting.isEmpty());
         passing.forEach(message -> ForwardedPublishes.write(out, message));
         busy = true;
-        var _ = engine.host()
-                .ask(whereabouts.leader(group), out.toBytes())
+        var _ = peers.ask(whereabouts.leader(group), out.toBytes())
                 .whenComplete((answer, failure) -> engine.loop().execute(() -> answered(answer, failure)));
     }
 

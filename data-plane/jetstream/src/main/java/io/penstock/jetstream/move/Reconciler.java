@@ -1,19 +1,23 @@
 package io.penstock.jetstream.move;
 
 import io.penstock.jetstream.assignment.Assignments;
+import io.penstock.jetstream.assignment.PendingRequests;
 import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.group.PeerRequests;
 import io.penstock.jetstream.group.Waiter;
-import io.penstock.jetstream.host.HostedAccount;
-import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.state.ByteWriter;
 import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.StreamSet;
+import io.penstock.jetstream.stream.GroupStreams;
 import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import java.util.ArrayList;
+import java.util.function.Predicate;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.agrona.collections.LongHashSet;
 
@@ -24,7 +28,23 @@ import org.agrona.collections.LongHashSet;
 public final class Reconciler {
     private static final long PAUSE = 250_000_000L;
 
-    private final HostedGroup engine;
+    /** Answers whoever asked the metadata for a stream, or for a change of it. */
+    public interface Replies {
+        /**
+         * @param stream null when it was refused
+         * @param refused why, or null
+         */
+        void assigned(StreamAssignment assignment, StreamLeader stream, ApiError refused);
+    }
+
+    private final GroupContext engine;
+    private final GroupStreams leaders;
+    private final PeerRequests peers;
+    private final PendingRequests requests;
+    private final Replies replies;
+
+    /** Whether this group, of those with the same name in the metadata, is the one to have a stream. */
+    private final Predicate<StreamAssignment> accepts;
 
     /** Generations whose creation is on its way into the log. */
     private final LongHashSet creating = new LongHashSet();
@@ -47,14 +67,40 @@ public final class Reconciler {
     /** Tells one time of leading from the next. */
     private int leadership;
 
-    public Reconciler(HostedGroup engine) {
+    public Reconciler(
+            GroupContext engine,
+            GroupStreams leaders,
+            PeerRequests peers,
+            PendingRequests requests,
+            Replies replies,
+            Predicate<StreamAssignment> accepts) {
         this.engine = engine;
+        this.leaders = leaders;
+        this.peers = peers;
+        this.requests = requests;
+        this.replies = replies;
+        this.accepts = accepts;
+    }
+
+    /** A stream is in this group from now on: by its log, by what the metadata says, or out of a backup. */
+    public void arrived(StreamMachine stream) {
+        leaders.hold(stream);
+        if (engine.leading()) {
+            lead(stream);
+        }
+    }
+
+    /** Leads a stream if it is at work in this group. */
+    public void lead(StreamMachine stream) {
+        if (leaders.led(stream.id()) == null && owns(stream)) {
+            leaders.lead(stream);
+        }
     }
 
     /** This node leads from now on. */
     public void begin() {
         all();
-        if (engine.host().clustered()) {
+        if (engine.clustered()) {
             catchUp(leadership);
         }
     }
@@ -63,13 +109,15 @@ public final class Reconciler {
         if (asking != leadership) {
             return;
         }
-        engine.host().assignments().catchUp(current -> {
+        engine.assignments().catchUp(current -> {
             if (asking != leadership) {
                 return;
             }
             if (current) {
                 sure = true;
-                engine.reconcile();
+                if (engine.leading()) {
+                    all();
+                }
             } else {
                 var _ = engine.loop().schedule(PAUSE, () -> catchUp(asking));
             }
@@ -89,8 +137,8 @@ public final class Reconciler {
     }
 
     /** Whether a stream is at work in this group, by what the metadata says. */
-    public boolean owns(StreamMachine stream) {
-        Assignments view = engine.host().assignments();
+    private boolean owns(StreamMachine stream) {
+        Assignments view = engine.assignments();
         if (view == null) {
             return stream.phase() != Phase.IMPORTING;
         }
@@ -103,7 +151,7 @@ public final class Reconciler {
             // Made by an entry of the metadata this node has not heard of yet.
             return stream.generation() > view.appliedIndex() && stream.phase() == Phase.SERVING;
         }
-        return assignment.group().equals(engine.assignedGroup())
+        return assignment.group().equals(engine.assignedName())
                 && stream.phase() != Phase.IMPORTING
                 && !outdated(assignment, stream);
     }
@@ -115,7 +163,7 @@ public final class Reconciler {
 
     /** Looks at every stream, as a new leader does. */
     public void all() {
-        Assignments view = engine.host().assignments();
+        Assignments view = engine.assignments();
         if (view == null) {
             return;
         }
@@ -130,7 +178,7 @@ public final class Reconciler {
             }
         }
         // Those that are on their way here are among them.
-        new ArrayList<>(view.inGroup(engine.assignedGroup())).forEach(this::assigned);
+        new ArrayList<>(view.inGroup(engine.assignedName())).forEach(this::assigned);
     }
 
     public void assigned(StreamAssignment told) {
@@ -139,14 +187,17 @@ public final class Reconciler {
         if (stream != null && outdated(assignment, stream)) {
             return;
         }
+        boolean comes = assignment.target().equals(engine.assignedName());
+        if ((comes || assignment.group().equals(engine.assignedName())) && !accepts.test(assignment)) {
+            return;
+        }
         Importer importer = importers.get(assignment.generation());
-        boolean comes = assignment.target().equals(engine.assignedGroup());
         if (importer != null && (!comes || importer.assignment().version() != assignment.version())) {
             importers.remove(assignment.generation());
             importer.close();
             importer = null;
         }
-        if (assignment.group().equals(engine.assignedGroup())) {
+        if (assignment.group().equals(engine.assignedName())) {
             stays(assignment, stream);
         } else if (comes) {
             if (stream == null) {
@@ -157,7 +208,7 @@ public final class Reconciler {
                 return;
             }
             if (importer == null) {
-                Importer fresh = new Importer(engine, assignment);
+                Importer fresh = new Importer(engine, peers, assignment);
                 importers.put(assignment.generation(), fresh);
                 fresh.start();
             }
@@ -170,12 +221,12 @@ public final class Reconciler {
     private void leave(StreamAssignment assignment, StreamMachine stream) {
         handOvers.values().removeIf(PublishForwarder::isOver);
         long generation = stream.generation();
-        StreamLeader runtime = engine.led(stream.id());
+        StreamLeader runtime = leaders.led(stream.id());
         if (runtime == null || !runtime.held()) {
             unassigned(generation);
         } else if (!handOvers.containsKey(stream.id())) {
-            PublishForwarder handOver =
-                    new PublishForwarder(engine, runtime, assignment.config().subjects(), () -> unassigned(generation));
+            PublishForwarder handOver = new PublishForwarder(
+                    engine, peers, runtime, assignment.config().subjects(), () -> unassigned(generation));
             handOvers.put(stream.id(), handOver);
             handOver.start();
         }
@@ -183,11 +234,9 @@ public final class Reconciler {
 
     /** What the metadata says now, which may be more than it said when it told. */
     private StreamAssignment newest(StreamAssignment told) {
-        StreamAssignment now = engine.host().assignments().get(told.account(), told.stream());
+        StreamAssignment now = engine.assignments().get(told.account(), told.stream());
         boolean newer = now != null && now.generation() == told.generation() && now.version() > told.version();
-        return engine.host()
-                .unanswered()
-                .withRequest(newer ? now : told, engine.loop().steady());
+        return requests.withRequest(newer ? now : told, engine.loop().steady());
     }
 
     private void stays(StreamAssignment assignment, StreamMachine stream) {
@@ -200,9 +249,9 @@ public final class Reconciler {
             }
             return;
         }
-        boolean here = engine.led(stream.id()) != null;
-        engine.arrived(stream);
-        StreamLeader runtime = engine.led(stream.id());
+        boolean here = leaders.led(stream.id()) != null;
+        arrived(stream);
+        StreamLeader runtime = leaders.led(stream.id());
         if (!here && runtime != null) {
             runtime.arrived();
         }
@@ -242,7 +291,7 @@ public final class Reconciler {
             @Override
             public void applied(Object result) {
                 creating.remove(assignment.generation());
-                engine.arrived(stream);
+                arrived(stream);
                 answer(assignment, result);
                 assigned(assignment);
             }
@@ -283,7 +332,7 @@ public final class Reconciler {
                 creating.remove(assignment.generation());
                 answer(assignment, result);
                 // Changed meanwhile: the version of now is what counts.
-                StreamAssignment now = engine.host().assignments().get(assignment.account(), assignment.stream());
+                StreamAssignment now = engine.assignments().get(assignment.account(), assignment.stream());
                 if (now != null && now.version() > assignment.version()) {
                     assigned(now);
                 }
@@ -305,20 +354,20 @@ public final class Reconciler {
 
     private void answer(StreamAssignment assignment, Object result) {
         // Of a stream on its way, the group that still has it answers.
-        if (assignment.request() == null || !assignment.group().equals(engine.assignedGroup())) {
+        if (assignment.request() == null || !assignment.group().equals(engine.assignedName())) {
             return;
         }
-        engine.host().unanswered().answered(assignment);
+        requests.answered(assignment);
         StreamMachine stream = engine.streams().byGeneration(assignment.generation());
-        StreamLeader runtime = stream == null ? null : engine.led(stream.id());
-        HostedAccount account = engine.host().account(assignment.account());
+        StreamLeader runtime = stream == null ? null : leaders.led(stream.id());
+
         switch (result) {
-            case StreamSet.Refused refused -> engine.host().api().assigned(account, assignment, null, refused.error());
+            case StreamSet.Refused refused -> replies.assigned(assignment, null, refused.error());
             case null, default -> {
                 if (runtime != null) {
-                    engine.host().api().assigned(account, assignment, runtime, null);
+                    replies.assigned(assignment, runtime, null);
                 } else if (engine.leading()) {
-                    engine.host().api().assigned(account, assignment, null, JsError.STREAM_NOT_FOUND.of());
+                    replies.assigned(assignment, null, JsError.STREAM_NOT_FOUND.of());
                 }
             }
         }
@@ -339,10 +388,10 @@ public final class Reconciler {
             public void applied(Object result) {
                 removing.remove(generation);
                 // It may be on its way here again.
-                StreamAssignment now = engine.host().assignments().get(stream.account(), name);
+                StreamAssignment now = engine.assignments().get(stream.account(), name);
                 if (now != null
                         && now.generation() == generation
-                        && now.target().equals(engine.assignedGroup())) {
+                        && now.target().equals(engine.assignedName())) {
                     assigned(now);
                 }
             }

@@ -135,7 +135,7 @@ public final class ClusterNode implements ClusterMember {
         this.incarnation = identity();
         this.hosted = store.hosted();
         this.board = new StatusExchange(host, groups, settings, incarnation, peers, machine::leader);
-        host.census(new ClusterCensus(host, machine, peers, board.usage()));
+        host.hosts().census(new ClusterCensus(host, machine, peers, board.usage()));
         this.standing = new MembershipStatus(settings, machine, board, peers, loop);
         this.formation = new ClusterFormation(settings, store, peers, loop, incarnation, found -> takePart());
         this.nodes = new PlacementCandidates(machine, board, peers, settings);
@@ -144,7 +144,7 @@ public final class ClusterNode implements ClusterMember {
         this.api = new StreamApi(host, machine, groups, board, standing, peers, nodes, placing);
         this.adoption = new Adoption(settings, host, machine, api, peers);
         this.system = new SystemApi(host, machine, placing, settings, standing);
-        host.reach((node, request) -> links.request(node, STREAMS, request, STREAMS_PATIENCE));
+        host.hosts().groups().reach((node, request) -> links.request(node, STREAMS, request, STREAMS_PATIENCE));
         this.reports = new ClusterReports(host, machine, groups, nodes, settings, standing);
     }
 
@@ -188,7 +188,7 @@ public final class ClusterNode implements ClusterMember {
         links.serve(
                 STREAMS,
                 request -> loop.execute(() -> {
-                    var _ = host.answer(request.payload()).whenComplete((answer, failure) -> {
+                    var _ = host.hosts().groups().answer(request.payload()).whenComplete((answer, failure) -> {
                         if (failure == null) {
                             request.reply(answer);
                         } else {
@@ -281,7 +281,7 @@ public final class ClusterNode implements ClusterMember {
     /** Hosts every group this node is to carry, and lets the engines look at their streams. */
     private void reassess() {
         new ArrayList<>(machine.state().groups().values()).forEach(this::host);
-        host.engines().forEach(HostedGroup::reconcile);
+        host.groups().forEach(HostedGroup::reconcile);
     }
 
     private void host(GroupEntry group) {
@@ -331,7 +331,7 @@ public final class ClusterNode implements ClusterMember {
 
         @Override
         public void removed(String account, String stream, long generation) {
-            host.streamRemoved(account, stream, generation);
+            host.streamRemoved(generation);
         }
 
         @Override
@@ -421,6 +421,13 @@ public final class ClusterNode implements ClusterMember {
     @Override
     public boolean handle(ApiCall call, String[] tokens) throws InvalidJsonException {
         return api.handle(call, tokens);
+    }
+
+    @Override
+    public List<StreamConfig> configs(String account) {
+        return machine.state().streams(account).stream()
+                .map(StreamAssignment::config)
+                .toList();
     }
 
     /** Answers requests of the system account from now on. Any thread. */

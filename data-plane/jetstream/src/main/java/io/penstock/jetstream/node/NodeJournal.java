@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -137,7 +138,14 @@ public final class NodeJournal {
 
     /** Streams that are on this node only, with a checkpoint or without one yet. */
     private List<String> alone() {
-        StoreDirectory stores = StoreDirectory.open(disk, directory.resolve("streams"), StoreOptions.DEFAULT, events);
+        return IntStream.range(0, SoloStorage.directories(disk, directory))
+                .mapToObj(log -> SoloStorage.directory(directory, log))
+                .flatMap(streams -> streamsIn(streams).stream())
+                .toList();
+    }
+
+    private List<String> streamsIn(Path streams) {
+        StoreDirectory stores = StoreDirectory.open(disk, streams, StoreOptions.DEFAULT, events);
         try {
             List<StoredStream> alone = new ArrayList<>(stores.list());
             alone.addAll(stores.withoutCheckpoint());

@@ -1,16 +1,13 @@
 package io.penstock.jetstream.node;
 
 import io.penstock.consensus.CheckpointPolicy;
-import io.penstock.consensus.Checkpointed;
-import io.penstock.consensus.Checkpointer;
-import io.penstock.consensus.SoloLog;
-import io.penstock.consensus.ThreadedGroupLoop;
+import io.penstock.consensus.RaftEngine;
+import io.penstock.consensus.ReplicatedLog;
 import io.penstock.jetstream.config.JetStreamOptions;
-import io.penstock.jetstream.group.CheckpointParts;
-import io.penstock.jetstream.group.DiskSpace;
+import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StorageMetrics;
-import io.penstock.storage.StoreFactory;
 import io.penstock.storage.disk.AnchoredDisk;
 import io.penstock.storage.disk.Disk;
 import io.penstock.storage.journal.Journal;
@@ -20,7 +17,8 @@ import io.penstock.storage.store.StoreDirectory;
 import io.penstock.storage.store.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -28,10 +26,9 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What JetStream runs on at a node: the loop, the journal, and the log and files of streams that only it has. */
+/** The files of JetStream on a node: the journal, the solo logs with their streams, and the watch over the disk. */
 public final class NodeStorage {
     private static final Logger LOG = LoggerFactory.getLogger(NodeStorage.class);
-    private static final int GROUP = 0;
     private static final long CHECKPOINT_SECONDS = 30;
     private static final long LOOK_MILLIS = 200;
 
@@ -40,17 +37,17 @@ public final class NodeStorage {
 
     public final AnchoredDisk disk;
     public final StorageMetrics events = new StorageMetrics();
-    public final ThreadedGroupLoop loop;
     public final Journal journal;
-    public final StoreDirectory stores;
-    public final SoloLog log;
-    public final CheckpointParts parts;
     public final DiskRoom room;
 
     /** Folders with damaged journals that wait for somebody to look at them. */
     public final int setAside;
 
-    private final Checkpointer checkpointer;
+    /** One for the node, since its stores share the index cache. */
+    private final StoreOptions storeOptions;
+
+    private final GroupHosts hosts;
+    private final List<SoloStorage> solos = new ArrayList<>();
     private final ScheduledExecutorService watch;
 
     /** Has the groups take checkpoints; set once there are any. */
@@ -62,38 +59,83 @@ public final class NodeStorage {
     /** Whether a failed fsync has been acted on. Owned by the thread that watches the disk. */
     private boolean syncFailed;
 
-    public final DamagedStreams damage = new DamagedStreams(events);
-
     /**
      * Opens journal and stores below the directory.
      *
-     * @param clustered whether the node is to take part in a cluster
      * @throws io.penstock.storage.StorageException when the disk refuses or something is damaged
      */
-    public NodeStorage(JetStreamOptions options, boolean clustered) {
+    public NodeStorage(JetStreamOptions options, GroupHosts hosts) {
+        this.hosts = hosts;
         Path directory = options.storeDirectory();
         disk = anchor(options.disk(), directory);
         JournalOptions journalOptions = JournalOptions.DEFAULT
                 .withSync(options.syncAlways() ? SyncPolicy.ALWAYS : SyncPolicy.INTERVAL, options.syncIntervalNanos())
-                .withPreparedSegments();
-        NodeJournal opener =
-                new NodeJournal(disk, directory, journalOptions, events, clustered ? options.serverName() : null);
+                .withPreparedSegments()
+                .withForceTimes(options.latencies().journalSync()::record);
+        String member = hosts.control().clustered() ? options.serverName() : null;
+        NodeJournal opener = new NodeJournal(disk, directory, journalOptions, events, member);
         journal = opener.open();
         setAside = opener.setAside();
-        stores = StoreDirectory.open(disk, directory.resolve("streams"), StoreOptions.DEFAULT, damage);
-        loop = new ThreadedGroupLoop("jetstream", Clock.systemUTC());
-        long floor = stores.list().stream()
-                .mapToLong(StoreFactory.StoredStream::checkpointIndex)
-                .max()
-                .orElse(0);
-        log = new SoloLog(journal.group(GROUP), loop, options.serverName(), floor);
-        checkpointer = new Checkpointer(loop, log, journal::writtenBytes, stores, CheckpointPolicy.DEFAULT);
+        storeOptions = StoreOptions.DEFAULT.withIndexBytes(options.indexBytes());
+        List<GroupHost> loops = hosts.all();
+        int logs = Math.max(loops.size(), SoloStorage.existing(disk, directory, journal));
+        for (int i = 0; i < logs; i++) {
+            solos.add(new SoloStorage(i, loops.get(i % loops.size()), disk, journal, storeOptions, events));
+        }
         room = new DiskRoom(disk, directory, journal::writtenBytes, journal::bytes, JOURNAL_LIMIT, this::hurry);
-        parts = parts(checkpointer, room);
         watch = Executors.newSingleThreadScheduledExecutor(
                 Thread.ofPlatform().name("disk-watch").daemon().factory());
         room.look();
         var _ = watch.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Recovers the streams of all solo logs, each on its loop. */
+    public CompletableFuture<Void> recover() {
+        CompletableFuture<?>[] opened =
+                solos.stream().map(solo -> solo.open(room)).toArray(CompletableFuture[]::new);
+        return CompletableFuture.allOf(opened)
+                .thenCompose(all -> CompletableFuture.allOf(hosts.groups().solo().all().stream()
+                        .map(group -> CompletableFuture.runAsync(
+                                group::start, group.context().loop()))
+                        .toArray(CompletableFuture[]::new)));
+    }
+
+    /** Makes the placement groups of one loop. */
+    public PlacementGroups placementGroups(GroupHost host, RaftEngine raft) {
+        Path directory = host.options().storeDirectory().resolve("groups");
+        return new PlacementGroups(
+                host,
+                raft,
+                disk,
+                directory,
+                journal::writtenBytes,
+                CheckpointPolicy.DEFAULT,
+                events,
+                room,
+                storeOptions);
+    }
+
+    /** The directories of the solo logs' streams. */
+    public List<StoreDirectory> directories() {
+        return solos.stream().map(SoloStorage::stores).toList();
+    }
+
+    /** The role of a solo log that does not lead, or else {@code LEADER}. */
+    public ReplicatedLog.Role role() {
+        return solos.stream()
+                .map(solo -> solo.log().role())
+                .filter(role -> role != ReplicatedLog.Role.LEADER)
+                .findFirst()
+                .orElse(ReplicatedLog.Role.LEADER);
+    }
+
+    /** A round of checkpoints of the solo logs; completes with whether all is durable. */
+    public CompletableFuture<Boolean> round() {
+        CompletableFuture<Boolean> all = CompletableFuture.completedFuture(true);
+        for (SoloStorage solo : solos) {
+            all = all.thenCombine(solo.checkpointer().round(), Boolean::logicalAnd);
+        }
+        return all;
     }
 
     private static AnchoredDisk anchor(Disk disk, Path directory) {
@@ -131,56 +173,29 @@ public final class NodeStorage {
     }
 
     private void hurry() {
-        var _ = checkpointer.round();
+        var _ = round();
         groups.run();
-    }
-
-    static CheckpointParts parts(Checkpointer checkpointer, DiskSpace room) {
-        return new CheckpointParts() {
-            @Override
-            public void add(Checkpointed part) {
-                checkpointer.add(part);
-            }
-
-            @Override
-            public void remove(Checkpointed part) {
-                checkpointer.remove(part);
-            }
-
-            @Override
-            public DiskSpace room() {
-                return room;
-            }
-
-            @Override
-            public CompletableFuture<Boolean> round() {
-                return checkpointer.round();
-            }
-        };
     }
 
     /** A last round of checkpoints, with those of the groups; waits a while for it. */
     public void checkpoint(CompletableFuture<Boolean> groups) {
         try {
-            boolean all = checkpointer
-                    .round()
-                    .thenCombine(groups, Boolean::logicalAnd)
-                    .get(CHECKPOINT_SECONDS, TimeUnit.SECONDS);
+            boolean all = round().thenCombine(groups, Boolean::logicalAnd).get(CHECKPOINT_SECONDS, TimeUnit.SECONDS);
             if (!all) {
                 LOG.warn("not every stream has a checkpoint: the next start applies more of the journal");
             }
         } catch (Exception e) {
             LOG.warn("no checkpoint at the end, the next start applies more of the journal: {}", e.toString());
         }
-        checkpointer.close();
+        solos.forEach(solo -> solo.checkpointer().close());
     }
 
-    /** Releases everything, once the engines have stopped and checkpoints are taken. */
-    public void close() {
+    /** Releases everything, once the groups have stopped and checkpoints are taken. */
+    public void close(NodeLoops loops) {
         watch.shutdownNow();
-        log.close();
-        loop.close();
-        stores.close();
+        solos.forEach(solo -> solo.log().close());
+        loops.close();
+        solos.forEach(solo -> solo.stores().close());
         journal.close();
     }
 }

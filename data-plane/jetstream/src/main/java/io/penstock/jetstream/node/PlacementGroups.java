@@ -28,7 +28,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The placement groups this node has replicas of: opens and closes log, streams and checkpoints of each. Every method is
+ * The placement groups on one loop: opens and closes log, streams and checkpoints of each. Every method is
  * called on the loop, but {@link #close}.
  *
  * <pre>
@@ -50,6 +50,7 @@ public final class PlacementGroups implements GroupHosting {
     private final CheckpointPolicy policy;
     private final StorageListener events;
     private final DiskSpace room;
+    private final StoreOptions storeOptions;
     private final TreeMap<String, Open> groups = new TreeMap<>();
 
     /**
@@ -66,7 +67,8 @@ public final class PlacementGroups implements GroupHosting {
             LongSupplier journalBytes,
             CheckpointPolicy policy,
             StorageListener events,
-            DiskSpace room) {
+            DiskSpace room,
+            StoreOptions storeOptions) {
         this.host = host;
         this.raft = raft;
         this.disk = disk;
@@ -75,6 +77,7 @@ public final class PlacementGroups implements GroupHosting {
         this.policy = policy;
         this.events = events;
         this.room = room;
+        this.storeOptions = storeOptions;
     }
 
     @Override
@@ -92,16 +95,17 @@ public final class PlacementGroups implements GroupHosting {
             raft.remove(group);
         }
         DamagedStreams damage = new DamagedStreams(events);
-        StoreDirectory stores = StoreDirectory.open(disk, directory.resolve(group), StoreOptions.DEFAULT, damage);
+        StoreDirectory stores = StoreDirectory.open(disk, directory.resolve(group), storeOptions, damage);
         GroupSnapshots snapshots = new GroupSnapshots(stores.transfer());
         List<String> voters = lost ? List.of() : assignment.initialVoters();
         RaftGroup log = raft.open(group, host.loop(), voters, snapshots);
         log.preferLeaders(assignment.ranked());
         Checkpointer checkpointer = new Checkpointer(host.loop(), log, journalBytes, stores, policy);
-        CheckpointParts parts = NodeStorage.parts(checkpointer, room);
+        CheckpointParts parts = new CheckpointedStreams(checkpointer, room);
         HostedGroup engine = host.open(group, log, stores, parts);
-        snapshots.of(engine);
-        engine.copies(new GroupCopies(engine, stores.transfer(), parts, PlacementGroups::background));
+        snapshots.of(engine::replaceStreams);
+        engine.copies(new GroupCopies(
+                engine.context(), host.hosts().groups(), stores.transfer(), parts, PlacementGroups::background));
         damage.of(engine);
         groups.put(group, new Open(log, stores, checkpointer));
         LOG.info("takes part in group {}", group);

@@ -1,8 +1,9 @@
 package io.penstock.jetstream.repair;
 
 import io.penstock.jetstream.group.CheckpointParts;
-import io.penstock.jetstream.host.HostedGroup;
-import io.penstock.jetstream.move.Exporter;
+import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.group.PeerQuestion;
+import io.penstock.jetstream.group.PeerRequests;
 import io.penstock.storage.store.StoreTransfer;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -30,10 +31,17 @@ public final class GroupCopies implements Copies {
     /** Runs what waits for disk and network. */
     private final Executor background;
 
-    private final HostedGroup engine;
+    private final GroupContext engine;
+    private final PeerRequests peers;
 
-    public GroupCopies(HostedGroup engine, StoreTransfer transfer, CheckpointParts parts, Executor background) {
+    public GroupCopies(
+            GroupContext engine,
+            PeerRequests peers,
+            StoreTransfer transfer,
+            CheckpointParts parts,
+            Executor background) {
         this.engine = engine;
+        this.peers = peers;
         this.transfer = transfer;
         this.parts = parts;
         this.background = background;
@@ -80,7 +88,7 @@ public final class GroupCopies implements Copies {
 
         @Override
         public byte[] manifest() throws IOException {
-            return ask(Exporter.question(Exporter.DESCRIBE, engine.group(), id, index));
+            return ask(PeerQuestion.Kind.DESCRIBE.encode(engine.name(), id, index));
         }
 
         @Override
@@ -93,7 +101,7 @@ public final class GroupCopies implements Copies {
         }
 
         private byte[] read(String file, long offset) throws IOException {
-            byte[] answer = ask(Exporter.question(Exporter.READ, engine.group(), id, offset, file));
+            byte[] answer = ask(PeerQuestion.Kind.READ.encode(engine.name(), id, offset, file));
             if (answer.length == 0 || answer[0] != 1) {
                 throw new NoSuchFileException(file);
             }
@@ -103,7 +111,7 @@ public final class GroupCopies implements Copies {
         private byte[] ask(byte[] question) throws IOException {
             CompletableFuture<byte[]> answer = new CompletableFuture<>();
             engine.loop().execute(() -> {
-                var _ = engine.host().ask(leader, question).whenComplete((bytes, failure) -> {
+                var _ = peers.ask(leader, question).whenComplete((bytes, failure) -> {
                     if (failure == null) {
                         answer.complete(bytes);
                     } else {

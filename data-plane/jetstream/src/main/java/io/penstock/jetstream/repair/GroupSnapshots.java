@@ -1,25 +1,38 @@
 package io.penstock.jetstream.repair;
 
 import io.penstock.consensus.Snapshots;
-import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.storage.store.StoreTransfer;
 import java.io.IOException;
 import java.io.InputStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A group's streams on their way to a replica that is behind the log: the files of their checkpoints. */
 public final class GroupSnapshots implements Snapshots {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupSnapshots.class);
+
+    /** Puts other files in place while no stream is open. */
+    public interface Replacement {
+        void run() throws IOException;
+    }
+
+    /** Closes the group's streams, runs a replacement, and opens them again. */
+    public interface Installer {
+        void install(Replacement replacement) throws IOException;
+    }
+
     private final StoreTransfer transfer;
 
     /** Owned by the loop. */
-    private HostedGroup engine;
+    private Installer installer;
 
     public GroupSnapshots(StoreTransfer transfer) {
         this.transfer = transfer;
     }
 
-    /** The engine whose streams these are; before its log is started. */
-    public void of(HostedGroup owner) {
-        engine = owner;
+    /** Sets who installs a copy; before the log is started. */
+    public void of(Installer group) {
+        installer = group;
     }
 
     @Override
@@ -51,7 +64,7 @@ public final class GroupSnapshots implements Snapshots {
     private final class Copy implements Staged {
         @Override
         public void install(long index) throws IOException {
-            engine.replaceStreams(transfer::install);
+            installer.install(transfer::install);
         }
 
         @Override
@@ -60,7 +73,7 @@ public final class GroupSnapshots implements Snapshots {
                 transfer.discard();
             } catch (IOException e) {
                 // The next copy, or the next start, removes it.
-                engine.warn("a copy that is not needed cannot be removed", e);
+                LOG.warn("a copy of a group that is not needed cannot be removed: {}", e.toString());
             }
         }
     }

@@ -3,9 +3,10 @@ package io.penstock.jetstream.repair;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.Replica;
+import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.group.PeerQuestion;
+import io.penstock.jetstream.group.PeerRequests;
 import io.penstock.jetstream.group.Waiter;
-import io.penstock.jetstream.host.HostedGroup;
-import io.penstock.jetstream.move.Exporter;
 import io.penstock.jetstream.state.ByteReader;
 import io.penstock.jetstream.state.ByteWriter;
 import io.penstock.jetstream.state.RecordType;
@@ -53,7 +54,9 @@ public final class Losses {
         UNDECIDED
     }
 
-    private final HostedGroup engine;
+    private final GroupContext engine;
+    private final PeerRequests peers;
+    private final RepairCounts counts;
     private final Set<Suspect> suspects = new LinkedHashSet<>();
 
     /** When each stream last lost messages, by the steady clock. */
@@ -67,8 +70,10 @@ public final class Losses {
     /** From when on health may repeat failed reads, by the steady clock; null before the first time. */
     private Long nextReadRetry;
 
-    Losses(HostedGroup engine) {
+    Losses(GroupContext engine, PeerRequests peers, RepairCounts counts) {
         this.engine = engine;
+        this.peers = peers;
+        this.counts = counts;
     }
 
     /** Damage was reported in a segment of a stream. */
@@ -134,13 +139,12 @@ public final class Losses {
         } else if (asked == nodes.size()) {
             propose(suspect, sequences);
         } else {
-            byte[] head = Exporter.question(Exporter.DAMAGED, engine.group(), suspect.stream, 0);
+            byte[] head = PeerQuestion.Kind.DAMAGED.encode(engine.name(), suspect.stream, 0);
             byte[] question = new ByteWriter(head.length + sequences.length)
                     .raw(head, 0, head.length)
                     .raw(sequences, 0, sequences.length)
                     .toBytes();
-            var _ = engine.host()
-                    .ask(nodes.get(asked), question)
+            var _ = peers.ask(nodes.get(asked), question)
                     .whenComplete((answer, failure) -> engine.loop()
                             .execute(() -> confirm(suspect, failure == null ? answer : new byte[0], nodes, asked + 1)));
         }
@@ -203,7 +207,7 @@ public final class Losses {
                 sequences[0],
                 sequences[sequences.length - 1]);
         if (engine.leading()) {
-            engine.host().repairCounts().lost.add(sequences.length);
+            counts.lost.add(sequences.length);
         }
     }
 

@@ -3,9 +3,10 @@ package io.penstock.jetstream.repair;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.Replica;
+import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.group.PeerQuestion;
+import io.penstock.jetstream.group.PeerRequests;
 import io.penstock.jetstream.group.Waiter;
-import io.penstock.jetstream.host.HostedGroup;
-import io.penstock.jetstream.move.Exporter;
 import io.penstock.jetstream.state.ByteReader;
 import io.penstock.jetstream.state.ByteWriter;
 import io.penstock.jetstream.state.CheckResult;
@@ -25,6 +26,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -63,7 +65,13 @@ public final class Repairs {
         }
     }
 
-    private final HostedGroup engine;
+    private final GroupContext engine;
+    private final PeerRequests peers;
+    private final RepairCounts counts;
+
+    /** Hears that a stream, which may be null, began or ceased to be repaired. */
+    private final Consumer<StreamMachine> changed;
+
     private final Succession succession;
     private final Losses losses;
 
@@ -87,10 +95,13 @@ public final class Repairs {
 
     private long next;
 
-    public Repairs(HostedGroup engine) {
+    public Repairs(GroupContext engine, PeerRequests peers, RepairCounts counts, Consumer<StreamMachine> changed) {
         this.engine = engine;
-        this.succession = new Succession(engine);
-        this.losses = new Losses(engine);
+        this.peers = peers;
+        this.counts = counts;
+        this.changed = changed;
+        this.succession = new Succession(engine, peers, counts, () -> copies);
+        this.losses = new Losses(engine, peers, counts);
     }
 
     public Losses losses() {
@@ -102,7 +113,7 @@ public final class Repairs {
         if (engine.streams().get(id) == null) {
             return;
         }
-        engine.host().repairCounts().damaged.increment();
+        counts.damaged.increment();
         want(id, Purpose.MEND, detail + " in " + file);
         losses.suspect(id, file);
     }
@@ -198,9 +209,8 @@ public final class Repairs {
                 .toList();
         int[] open = {others.size()};
         for (String node : others) {
-            byte[] question = Exporter.question(Exporter.CHECKED, engine.group(), 0, mine.index());
-            var _ = engine.host()
-                    .ask(node, question)
+            byte[] question = PeerQuestion.Kind.CHECKED.encode(engine.name(), 0, mine.index());
+            var _ = peers.ask(node, question)
                     .whenComplete((bytes, failure) -> engine.loop().execute(() -> {
                         if (failure == null) {
                             answers.put(node, decode(bytes));
@@ -249,25 +259,25 @@ public final class Repairs {
                 .findFirst()
                 .orElse(MISSING);
         if (majority == MISSING) {
-            engine.host().repairCounts().undecided.increment();
-            LOG.error("group {}: replicas differ in stream {} and none has a majority", engine.group(), id);
+            counts.undecided.increment();
+            LOG.error("group {}: replicas differ in stream {} and none has a majority", engine.name(), id);
             return;
         }
         answers.forEach((node, digests) -> {
             long digest = digests.getOrDefault(id, MISSING);
             if (digest != majority && digest != CheckResult.UNKNOWN) {
-                engine.host().repairCounts().diverged.increment();
+                counts.diverged.increment();
                 order(node, id);
             }
         });
     }
 
     private void order(String node, long id) {
-        LOG.error("group {}: the replica at {} differs in stream {}; it fetches a copy", engine.group(), node, id);
+        LOG.error("group {}: the replica at {} differs in stream {}; it fetches a copy", engine.name(), node, id);
         if (node.equals(engine.options().serverName())) {
             want(id, Purpose.REPLACE, "differs from the other replicas");
         } else {
-            var _ = engine.host().ask(node, Exporter.question(Exporter.REPAIR, engine.group(), id, 0));
+            var _ = peers.ask(node, PeerQuestion.Kind.REPAIR.encode(engine.name(), id, 0));
         }
     }
 
@@ -280,8 +290,8 @@ public final class Repairs {
             return;
         }
         wanted.put(id, new Need(purpose, reason));
-        LOG.error("group {}: stream {} needs a copy from another replica: {}", engine.group(), id, reason);
-        engine.reconfigured(engine.streams().get(id));
+        LOG.error("group {}: stream {} needs a copy from another replica: {}", engine.name(), id, reason);
+        changed.accept(engine.streams().get(id));
         go();
     }
 
@@ -306,7 +316,7 @@ public final class Repairs {
             need.purpose = engine.streams().repairing(id) ? Purpose.REPLACE : need.purpose;
             return false;
         }
-        engine.reconfigured(engine.streams().get(id));
+        changed.accept(engine.streams().get(id));
         return true;
     }
 
@@ -353,7 +363,7 @@ public final class Repairs {
         overtaken = false;
         fetching = id;
         engine.streams().beginRepair(id);
-        engine.reconfigured(engine.streams().get(id));
+        changed.accept(engine.streams().get(id));
         copies.fetch(id, engine.log().appliedIndex(), purpose, (name, failure) -> arrived(id, name, failure));
     }
 
@@ -365,7 +375,7 @@ public final class Repairs {
             return;
         }
         if (failure instanceof NoSuchFileException) {
-            LOG.info("group {}: stream {} is gone at the leader, no copy is needed", engine.group(), id);
+            LOG.info("group {}: stream {} is gone at the leader, no copy is needed", engine.name(), id);
             engine.streams().giveUpRepair(id);
             wanted.remove(id);
             go();
@@ -374,7 +384,7 @@ public final class Repairs {
         if (failure != null || engine.streams().overflown(id)) {
             LOG.warn(
                     "group {}: no copy of stream {} yet: {}",
-                    engine.group(),
+                    engine.name(),
                     id,
                     failure == null ? "too much came meanwhile" : failure.toString());
             if (resume(id) && failure instanceof DamagedCopyException) {
@@ -392,10 +402,10 @@ public final class Repairs {
                 throw new IOException("the copy cannot be opened");
             }
             wanted.remove(id);
-            engine.host().repairCounts().repaired.increment();
-            LOG.info("group {}: stream {} is whole again; before: {}", engine.group(), id, need.reason);
+            counts.repaired.increment();
+            LOG.info("group {}: stream {} is whole again; before: {}", engine.name(), id, need.reason);
         } catch (IOException | RuntimeException e) {
-            LOG.error("group {}: the copy of stream {} cannot be put in place", engine.group(), id, e);
+            LOG.error("group {}: the copy of stream {} cannot be put in place", engine.name(), id, e);
             need.purpose = Purpose.REPLACE;
             return;
         }

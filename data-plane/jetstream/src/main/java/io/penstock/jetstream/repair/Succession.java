@@ -2,8 +2,9 @@ package io.penstock.jetstream.repair;
 
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.Replica;
-import io.penstock.jetstream.host.HostedGroup;
-import io.penstock.jetstream.move.Exporter;
+import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.group.PeerQuestion;
+import io.penstock.jetstream.group.PeerRequests;
 import io.penstock.jetstream.state.ByteReader;
 import io.penstock.jetstream.state.ByteWriter;
 import java.util.HashMap;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,12 +44,18 @@ public final class Succession {
         }
     }
 
-    private final HostedGroup engine;
+    private final GroupContext engine;
+    private final PeerRequests peers;
+    private final RepairCounts counts;
+    private final Supplier<Copies> copying;
     private final Map<Long, Search> searches = new HashMap<>();
     private boolean asking;
 
-    Succession(HostedGroup engine) {
+    Succession(GroupContext engine, PeerRequests peers, RepairCounts counts, Supplier<Copies> copying) {
         this.engine = engine;
+        this.peers = peers;
+        this.counts = counts;
+        this.copying = copying;
     }
 
     /** What a replica answers when it is asked which of its streams wait for a copy. */
@@ -84,8 +92,7 @@ public final class Succession {
         asking = true;
         int[] open = {others.size()};
         for (String node : others) {
-            var _ = engine.host()
-                    .ask(node, Exporter.question(Exporter.WANTED, engine.group(), 0, 0))
+            var _ = peers.ask(node, PeerQuestion.Kind.WANTED.encode(engine.name(), 0, 0))
                     .whenComplete((bytes, failure) -> engine.loop().execute(() -> {
                         if (failure == null) {
                             answers.put(node, decode(bytes));
@@ -133,19 +140,19 @@ public final class Succession {
 
     private void giveUp(long id, Search search) {
         search.unmendable = true;
-        engine.host().repairCounts().unmendable.increment();
+        counts.unmendable.increment();
         LOG.error(
                 "group {}: stream {} is damaged and no replica at hand is sound; bring back one that is away, or"
                         + " remove its node. Until then consumers and moves wait at the messages that cannot be read",
-                engine.group(),
+                engine.name(),
                 engine.streams().get(id) == null ? id : engine.streams().get(id).name());
     }
 
     /** Lets a node lead; whoever ranks first for the empty name. */
     void handOn(RaftGroup group, String node) {
-        LOG.warn("group {}: another replica is to lead while this one is mended", engine.group());
+        LOG.warn("group {}: another replica is to lead while this one is mended", engine.name());
         var _ = group.transferLeadership(node).exceptionally(failure -> {
-            LOG.warn("group {}: no other replica leads yet: {}", engine.group(), failure.getMessage());
+            LOG.warn("group {}: no other replica leads yet: {}", engine.name(), failure.getMessage());
             return null;
         });
     }
@@ -162,7 +169,7 @@ public final class Succession {
     }
 
     private void publish() {
-        Copies copies = engine.repairs().copies();
+        Copies copies = copying.get();
         if (copies != null) {
             copies.unmendable(
                     searches.keySet().stream().filter(this::unmendable).collect(Collectors.toSet()));

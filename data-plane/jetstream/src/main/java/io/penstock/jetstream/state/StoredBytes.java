@@ -2,16 +2,23 @@ package io.penstock.jetstream.state;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executor;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**
- * Bytes that the streams of a group take on this node, whether it leads or follows. Asking costs the streams that changed
- * since the last time, not all of them. Owned by the group's loop.
+ * What the streams of a group take on this node, in their stores and on the heap, whether it leads or follows. Counting
+ * costs the streams that changed since the last time, not all of them. Owned by the group's loop.
  */
 public final class StoredBytes {
+    /** Hears by how much a stream grew or shrank. */
+    public interface Sink {
+        void add(StreamMachine stream, long storedBytes, long heapBytes);
+    }
+
     private static final class Entry {
         private final StreamMachine stream;
-        private long counted;
+        private long stored;
+        private long heap;
         private boolean changed;
 
         Entry(StreamMachine stream) {
@@ -21,25 +28,34 @@ public final class StoredBytes {
 
     private final Long2ObjectHashMap<Entry> entries = new Long2ObjectHashMap<>();
     private final List<Entry> changed = new ArrayList<>();
-    private long inMemory;
-    private long inFiles;
+    private final Runnable settle = this::settle;
+    private Sink sink = (stream, stored, heap) -> {};
+    private Executor later = task -> {};
+
+    /** @param deferred runs the counting once the changes of a turn are made */
+    public void reportTo(Sink to, Executor deferred) {
+        sink = to;
+        later = deferred;
+    }
 
     void add(StreamMachine stream) {
         entries.put(stream.id(), new Entry(stream));
         changed(stream);
     }
 
-    /** To be called while the stream's store is still open. */
     void remove(StreamMachine stream) {
-        settle();
-        count(entries.remove(stream.id()), 0);
+        forget(entries.remove(stream.id()));
     }
 
     void clear() {
+        entries.values().forEach(this::forget);
         entries.clear();
         changed.clear();
-        inMemory = 0;
-        inFiles = 0;
+    }
+
+    private void forget(Entry entry) {
+        entry.changed = false;
+        count(entry, 0, 0);
     }
 
     /** Notes that a stream may have grown or shrunk. */
@@ -48,33 +64,27 @@ public final class StoredBytes {
         if (entry != null && !entry.changed) {
             entry.changed = true;
             changed.add(entry);
+            if (changed.size() == 1) {
+                later.execute(settle);
+            }
         }
-    }
-
-    /** Bytes in memory, or in files: there are the memory streams with replicas, too. */
-    public long of(boolean memory) {
-        settle();
-        return memory ? inMemory : inFiles;
     }
 
     private void settle() {
         for (Entry entry : changed) {
-            entry.changed = false;
-            StreamMachine stream = entry.stream;
-            // A restore asks for all its room again and again: it would stand in its own way.
-            if (!stream.isHidden()) {
-                count(entry, stream.store().bytes());
+            if (entry.changed) {
+                entry.changed = false;
+                StreamMachine stream = entry.stream;
+                // A restore asks for all its room again and again, so its own bytes must not count yet.
+                count(entry, stream.isHidden() ? 0 : stream.store().bytes(), stream.memoryBytes());
             }
         }
         changed.clear();
     }
 
-    private void count(Entry entry, long bytes) {
-        if (entry.stream.isVolatile()) {
-            inMemory += bytes - entry.counted;
-        } else {
-            inFiles += bytes - entry.counted;
-        }
-        entry.counted = bytes;
+    private void count(Entry entry, long stored, long heap) {
+        sink.add(entry.stream, stored - entry.stored, heap - entry.heap);
+        entry.stored = stored;
+        entry.heap = heap;
     }
 }

@@ -97,7 +97,7 @@ final class BatchCommit implements Incoming {
 
     @Override
     public void applied(Object result) {
-        if (result == StreamSet.GONE && stream.account().host().clustered()) {
+        if (result == StreamSet.GONE && stream.account().loopContext().clustered()) {
             stream.park(this);
             return;
         }
@@ -129,7 +129,7 @@ final class BatchCommit implements Incoming {
     @Override
     public void drop() {
         stream.ingest().done(waiting, cost);
-        stream.account().batches().give(staged);
+        stream.account().shared().batches().give(staged);
     }
 
     @Override

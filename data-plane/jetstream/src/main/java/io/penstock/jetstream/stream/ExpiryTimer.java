@@ -1,7 +1,7 @@
 package io.penstock.jetstream.stream;
 
 import io.penstock.consensus.GroupLoop;
-import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.state.ExpiryCheck;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
@@ -18,13 +18,13 @@ final class ExpiryTimer {
     private static final long DAMAGE_PAUSE = 5_000_000_000L;
 
     private final ExpiryCheck check;
-    private final HostedGroup engine;
+    private final GroupContext engine;
     private final StreamMachine machine;
     private boolean running;
     private GroupLoop.Timer timer;
     private long timerAt = Long.MAX_VALUE;
 
-    ExpiryTimer(HostedGroup engine, StreamMachine machine) {
+    ExpiryTimer(GroupContext engine, StreamMachine machine) {
         this.engine = engine;
         this.machine = machine;
         this.check = new ExpiryCheck(machine);

@@ -91,7 +91,7 @@ final class FastBatch {
             advancing = false;
         }
         if (!writing) {
-            touched = stream.engine().loop().steady();
+            touched = stream.group().loop().steady();
             if (!open) {
                 batches.ended(id, this);
             }

@@ -47,7 +47,7 @@ final class FastBatchWrite implements Incoming {
             batch.written(messages, results.messages());
             return;
         }
-        if (result != StreamSet.GONE || !stream.account().host().clustered()) {
+        if (result != StreamSet.GONE || !stream.account().loopContext().clustered()) {
             ApiError error =
                     result instanceof StreamSet.Refused refused ? refused.error() : JsError.STREAM_INVALID.of();
             stream.refuse(reply(), error);

@@ -1,7 +1,6 @@
 package io.penstock.jetstream.stream;
 
 import io.penstock.consensus.GroupLoop;
-import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.config.BatchLimits;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
@@ -30,7 +29,7 @@ final class FastBatches {
 
     /** A reload may change them. */
     private BatchLimits limits() {
-        return stream.engine().options().batches();
+        return stream.group().options().batches();
     }
 
     void take(PublishCommand command) {
@@ -47,7 +46,7 @@ final class FastBatches {
             }
             batch = new FastBatch(stream, this, id);
             open.put(id, batch);
-            stream.account().batches().countFast(1);
+            stream.account().shared().batches().countFast(1);
             if (timer == null) {
                 timer = loop.schedule(limits().timeoutNanos(), this::endIdle);
             }
@@ -65,7 +64,7 @@ final class FastBatches {
         if (config.sealed()) {
             return JsError.STREAM_SEALED.of();
         }
-        ApiError full = Resources.checkPublish(stream, command, bytes);
+        ApiError full = PublishLimits.check(stream, command, bytes);
         if (full != null) {
             return full;
         }
@@ -87,15 +86,15 @@ final class FastBatches {
             return JsError.BATCH_PUBLISH_UNKNOWN_BATCH_ID.of();
         }
         boolean admitted = open.size() < limits().fastPerStream()
-                && stream.account().batches().fast() < BatchLimits.FAST_PER_ACCOUNT
-                && stream.account().host().batches().fast() < limits().fastTotal();
+                && stream.account().shared().batches().fast() < BatchLimits.FAST_PER_ACCOUNT
+                && stream.account().node().batches().fast() < limits().fastTotal();
         return admitted ? null : JsError.BATCH_PUBLISH_TOO_MANY_INFLIGHT.of();
     }
 
     /** The batch is over and has nothing queued. */
     void ended(String id, FastBatch batch) {
         if (open.remove(id, batch)) {
-            stream.account().batches().countFast(-1);
+            stream.account().shared().batches().countFast(-1);
         }
     }
 
@@ -117,7 +116,7 @@ final class FastBatches {
     /** Ends all of them; their publishers learn it with their next message or ping. */
     void clear() {
         open.values().forEach(FastBatch::abandon);
-        stream.account().batches().countFast(-open.size());
+        stream.account().shared().batches().countFast(-open.size());
         open.clear();
         if (timer != null) {
             timer.cancel();

@@ -51,7 +51,7 @@ public final class ForwardedPublishes {
     ForwardedPublishes(StreamLeader stream, Runnable over) {
         this.stream = stream;
         this.over = over;
-        this.end = stream.engine().loop().schedule(LONGEST, over);
+        this.end = stream.group().loop().schedule(LONGEST, over);
     }
 
     void close() {
@@ -103,7 +103,7 @@ public final class ForwardedPublishes {
         }
         if (last) {
             end.cancel();
-            end = stream.engine().loop().schedule(LINGER, over);
+            end = stream.group().loop().schedule(LINGER, over);
         }
     }
 

@@ -3,7 +3,6 @@ package io.penstock.jetstream.stream;
 import io.penstock.broker.ServerIdentity;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.BatchRoom;
-import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.config.BatchLimits;
 import io.penstock.jetstream.state.BatchPart;
 import io.penstock.jetstream.state.BatchPart.Commit;
@@ -70,7 +69,7 @@ final class OpenBatches {
 
     /** A reload may change them. */
     private BatchLimits limits() {
-        return stream.engine().options().batches();
+        return stream.group().options().batches();
     }
 
     /** Takes a message of a batch. */
@@ -104,7 +103,7 @@ final class OpenBatches {
     }
 
     private BatchRoom room() {
-        return stream.account().batches();
+        return stream.account().shared().batches();
     }
 
     private void refuse(PublishCommand command, ApiError error) {
@@ -118,7 +117,7 @@ final class OpenBatches {
         if (config.sealed()) {
             return JsError.STREAM_SEALED.of();
         }
-        ApiError full = Resources.checkPublish(stream, command, command.cost());
+        ApiError full = PublishLimits.check(stream, command, command.cost());
         if (full != null) {
             return full;
         }
@@ -143,7 +142,7 @@ final class OpenBatches {
                     : JsError.ATOMIC_PUBLISH_INCOMPLETE_BATCH.of();
         }
         boolean admitted = open.size() < limits().perStream()
-                && stream.account().host().batches().open() < limits().total();
+                && stream.account().node().batches().open() < limits().total();
         return admitted ? null : JsError.ATOMIC_PUBLISH_TOO_MANY_INFLIGHT.of();
     }
 

@@ -134,7 +134,7 @@ public final class PublishCommand implements Incoming {
 
     @Override
     public void applied(Object result) {
-        if (result == StreamSet.GONE && stream.account().host().clustered()) {
+        if (result == StreamSet.GONE && stream.account().loopContext().clustered()) {
             // It moved on meanwhile, and the message follows it.
             stream.park(this);
             return;

@@ -1,7 +1,7 @@
 package io.penstock.jetstream.stream;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.state.BatchResult;
 import io.penstock.jetstream.state.Headers;
 import io.penstock.jetstream.state.PublishResult;
@@ -16,12 +16,12 @@ final class PublishReplies {
     private static final byte[] TOO_MANY = Headers.status("429 Too Many Requests", "");
     private static final byte[] NOT_TAKEN = Headers.status("503", "");
 
-    private final HostedAccount account;
+    private final AccountContext account;
     private final StreamMachine machine;
     private final PubAcks pubAcks;
     private final Republisher republisher;
 
-    PublishReplies(HostedAccount account, StreamMachine machine, String domain) {
+    PublishReplies(AccountContext account, StreamMachine machine, String domain) {
         this.account = account;
         this.machine = machine;
         this.pubAcks = new PubAcks(machine.config().name(), domain);

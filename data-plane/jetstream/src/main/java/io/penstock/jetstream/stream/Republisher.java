@@ -1,6 +1,6 @@
 package io.penstock.jetstream.stream;
 
-import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.state.BatchRecord;
 import io.penstock.jetstream.state.BatchResult;
 import io.penstock.jetstream.state.Headers;
@@ -16,11 +16,11 @@ import java.util.List;
 
 /** Publishes stored messages again, with headers that tell where they are stored. */
 final class Republisher {
-    private final HostedAccount account;
+    private final AccountContext account;
     private final StreamMachine stream;
     private SubjectTransform transform;
 
-    Republisher(HostedAccount account, StreamMachine stream) {
+    Republisher(AccountContext account, StreamMachine stream) {
         this.account = account;
         this.stream = stream;
         configure();
@@ -68,7 +68,7 @@ final class Republisher {
         if (transform == null) {
             return;
         }
-        String subject = transform.apply(result.subject, account.host().random()::nextInt);
+        String subject = transform.apply(result.subject, account.loopContext().random()::nextInt);
         if (subject == null) {
             return;
         }

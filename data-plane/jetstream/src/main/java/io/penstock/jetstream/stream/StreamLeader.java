@@ -2,15 +2,14 @@ package io.penstock.jetstream.stream;
 
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.InternalClient.InternalHandler;
+import io.penstock.consensus.RaftGroup;
+import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.Interest;
-import io.penstock.jetstream.account.Resources;
-import io.penstock.jetstream.account.StorageLedger;
-import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.consumer.ConsumedStream;
+import io.penstock.jetstream.consumer.ConsumerGroup;
 import io.penstock.jetstream.consumer.ConsumerLeader;
+import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.Waiter;
-import io.penstock.jetstream.host.HostedAccount;
-import io.penstock.jetstream.host.HostedGroup;
-import io.penstock.jetstream.move.PublishForwarder;
 import io.penstock.jetstream.state.BatchRecord;
 import io.penstock.jetstream.state.ByteReader;
 import io.penstock.jetstream.state.ByteWriter;
@@ -25,7 +24,6 @@ import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerConfig;
-import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -37,9 +35,14 @@ import java.util.concurrent.CompletableFuture;
  * One stream on the leader: takes messages in, tells publishers, wakes consumers, lets messages expire. Owned by the
  * loop, but for {@link #receive}.
  */
-public final class StreamLeader implements StreamEvents {
-    private final HostedGroup engine;
-    private final HostedAccount account;
+public final class StreamLeader implements StreamEvents, ConsumedStream {
+    private final GroupContext engine;
+    private final ConsumerGroup consumerGroup;
+    private final WriteAdmission admission;
+    private final AccountStreams streams;
+    private final AccountContext account;
+    private final Runnable reconfigured;
+    private final StreamUsage usage;
     private final StreamMachine machine;
     private final TreeMap<String, ConsumerLeader> consumers = new TreeMap<>();
     private final Interest interest;
@@ -64,7 +67,7 @@ public final class StreamLeader implements StreamEvents {
     private final List<Incoming> parked = new ArrayList<>();
 
     /** Takes publishes to the group that has the stream by now; null while it is this one. */
-    private PublishForwarder handOver;
+    private Forwarder handOver;
 
     /** Whether the other group may have begun to hear publishes. */
     private boolean overlaps;
@@ -75,16 +78,20 @@ public final class StreamLeader implements StreamEvents {
     private final ExpiryTimer expiry;
     private long lastDirectTime;
 
-    /** Bytes the account's ledger knows of. */
-    private long settledBytes;
-
-    private int settledReplicas;
-
-    private boolean unsettled;
-
-    public StreamLeader(HostedGroup engine, HostedAccount account, StreamMachine machine) {
-        this.engine = engine;
-        this.account = account;
+    /** @param reconfigured hears that the configuration changed */
+    StreamLeader(
+            ConsumerGroup consumerGroup,
+            WriteAdmission admission,
+            AccountStreams streams,
+            StreamMachine machine,
+            Runnable reconfigured) {
+        this.consumerGroup = consumerGroup;
+        this.admission = admission;
+        this.streams = streams;
+        this.reconfigured = reconfigured;
+        this.engine = consumerGroup.context();
+        this.account = streams.context();
+        this.usage = new StreamUsage(account, machine);
         this.machine = machine;
         this.since = engine.loop().steady();
         this.interest = new Interest(account);
@@ -92,45 +99,49 @@ public final class StreamLeader implements StreamEvents {
         this.ingest = new Ingest(
                 engine.options().ingestMessages(),
                 engine.options().ingestBytes(),
-                account.ledger().waiting(machine.config().storage()));
+                account.shared().ledger().waiting(machine.config().storage()));
         this.fastBatches = new FastBatches(this, engine.loop());
         this.batches = new OpenBatches(this, engine.loop());
         this.expiry = new ExpiryTimer(engine, machine);
         held = machine.phase() == Phase.FENCED;
         machine.listen(this);
         changed();
-        machine.consumers().forEach(c -> consumers.put(c.name(), new ConsumerLeader(engine, this, c)));
+        machine.consumers().forEach(c -> consumers.put(c.name(), new ConsumerLeader(consumerGroup, this, c)));
     }
-
-    // --- bytes in use -----------------------------------------------------------------------------------------
 
     private void changed() {
         engine.streams().storedBytes().changed(machine);
-        if (!unsettled) {
-            unsettled = true;
-            account.ledger().changed(this);
-        }
+        usage.changed();
     }
 
-    /** Settles at once: an account that nobody publishes to would keep this runtime in its ledger for ever. */
     private void writeOff() {
         gone = true;
-        changed();
-        account.ledger().settle();
+        streams.letGo(this);
+        usage.close();
     }
 
-    /** Tells what came or went since the last time, in bytes. */
-    public void settle(StorageLedger ledger) {
-        unsettled = false;
-        StreamConfig config = machine.config();
-        if (config.numReplicas() != settledReplicas) {
-            ledger.add(config.storage(), settledReplicas, -settledBytes);
-            settledReplicas = config.numReplicas();
-            settledBytes = 0;
+    /** Runs this when what was published to the stream so far has its outcome. */
+    public void afterPending(Runnable action) {
+        quota.afterWaiting(() -> engine.afterPending(account.name(), action));
+    }
+
+    /** Runs a request once this node holds the lease, or once another node leads. */
+    public void whenSure(Runnable request) {
+        consumerGroup.dispatcher().whenSure(request);
+    }
+
+    /** Tells the account that this node leads a replicated stream and its consumers. */
+    void announce() {
+        if (engine.replicated() && engine.log() instanceof RaftGroup log) {
+            account.advisories().leaderElected(name(), log.replicas());
+            machine.consumers().forEach(consumer -> announce(consumer.name()));
         }
-        long bytes = gone || handOver != null ? 0 : machine.store().state().bytes();
-        ledger.add(config.storage(), settledReplicas, bytes - settledBytes);
-        settledBytes = bytes;
+    }
+
+    private void announce(String consumer) {
+        if (engine.replicated() && engine.log() instanceof RaftGroup log) {
+            account.advisories().leaderElected(name(), consumer, log.replicas());
+        }
     }
 
     // --- life -------------------------------------------------------------------------------------------------
@@ -148,11 +159,11 @@ public final class StreamLeader implements StreamEvents {
 
     private void subscribe() {
         Map<String, InternalHandler> wanted = publishers(machine.config().subjects());
-        if (account.host().clustered()) {
+        if (account.loopContext().clustered()) {
             // On a node alone the account hears these for all its streams.
             String token = Subjects.fromUtf8(name());
-            wanted.put("$JS.API.CONSUMER.MSG.NEXT." + token + ".*", account::request);
-            wanted.put("$JS.FC." + token + ".>", account::flowControl);
+            wanted.put("$JS.API.CONSUMER.MSG.NEXT." + token + ".*", streams.requests()::request);
+            wanted.put("$JS.FC." + token + ".>", streams.requests()::flowControl);
         }
         interest.only(wanted);
     }
@@ -229,7 +240,6 @@ public final class StreamLeader implements StreamEvents {
                     @Override
                     public void applied(Object result) {
                         done.complete(Headers.NONE);
-                        reconsider();
                     }
 
                     @Override
@@ -237,14 +247,6 @@ public final class StreamLeader implements StreamEvents {
                         done.completeExceptionally(cause);
                     }
                 });
-    }
-
-    /** The move may have been called off while the fence was on its way into the log. */
-    private void reconsider() {
-        StreamAssignment now = account.host().assignments().get(account.name(), name());
-        if (!gone && now != null && now.generation() == machine.generation()) {
-            engine.assigned(now);
-        }
     }
 
     /** A publish came while the stream rests. */
@@ -260,6 +262,7 @@ public final class StreamLeader implements StreamEvents {
         }
     }
 
+    @Override
     public boolean held() {
         return held;
     }
@@ -274,11 +277,11 @@ public final class StreamLeader implements StreamEvents {
      *
      * @param subjects what the stream takes by now
      */
-    public void leave(PublishForwarder to, List<String> subjects) {
+    public void leave(Forwarder to, List<String> subjects) {
         handOver = to;
         serving = false;
-        account.letGo(this);
-        changed();
+        streams.letGo(this);
+        usage.close();
         consumers.values().forEach(c -> c.stop("Leadership Change"));
         batches.clear();
         fastBatches.clear();
@@ -378,14 +381,14 @@ public final class StreamLeader implements StreamEvents {
             fastBatches.take(command);
             return;
         }
-        ApiError refused = Resources.checkPublish(this, command, command.cost());
+        ApiError refused = PublishLimits.check(this, command, command.cost());
         if (refused != null) {
             command.drop();
             refuse(command.reply(), refused);
             return;
         }
         if (!machine.isVolatile()) {
-            engine.propose(command);
+            admission.propose(command);
             return;
         }
         machine.publish(
@@ -423,7 +426,7 @@ public final class StreamLeader implements StreamEvents {
             byte[] record = batch.record();
             batch.applied(machine.publishBatch(nextDirectTime(), BatchRecord.of(record, record.length)));
         } else {
-            engine.propose(batch);
+            admission.propose(batch);
         }
     }
 
@@ -436,7 +439,7 @@ public final class StreamLeader implements StreamEvents {
         } else if (machine.isVolatile()) {
             write.applied(FastBatchRecord.apply(machine, nextDirectTime(), write.record()));
         } else {
-            engine.propose(write);
+            admission.propose(write);
         }
     }
 
@@ -490,11 +493,12 @@ public final class StreamLeader implements StreamEvents {
 
     @Override
     public void consumerAdded(ConsumerState state) {
-        ConsumerLeader consumer = new ConsumerLeader(engine, this, state);
+        changed();
+        ConsumerLeader consumer = new ConsumerLeader(consumerGroup, this, state);
         consumers.put(state.name(), consumer);
         if (serving) {
             consumer.start();
-            account.host().news().leads(this, state.name());
+            announce(state.name());
         }
     }
 
@@ -516,6 +520,7 @@ public final class StreamLeader implements StreamEvents {
 
     @Override
     public void consumerRemoved(ConsumerState state) {
+        changed();
         ConsumerLeader consumer = consumers.remove(state.name());
         if (consumer != null) {
             consumer.stop("Consumer Deleted");
@@ -532,7 +537,8 @@ public final class StreamLeader implements StreamEvents {
         if (!machine.config().allowAtomic()) {
             batches.clear();
         }
-        engine.reconfigured(machine);
+        streams.publish(this);
+        reconfigured.run();
         if (serving) {
             subscribe();
             expiry.stop();
@@ -543,11 +549,13 @@ public final class StreamLeader implements StreamEvents {
     // --- consumers ------------------------------------------------------------------------------------------------
 
     /** Puts a consumer's progress where it belongs. */
+    @Override
     public void progress(ConsumerLeader consumer, byte[] ops, Waiter waiter) {
         ByteWriter body = new ByteWriter(ops.length + 15);
         body.varint(consumer.live().id()).varint(consumer.live().epoch()).raw(ops, 0, ops.length);
         if (machine.isVolatile()) {
             machine.consumerOps(new ByteReader(body.toBytes()), engine.loop().now());
+            changed();
             waiter.applied(true);
         } else {
             engine.propose(RecordType.CONSUMER_OPS, machine.id(), body.toBytes(), waiter);
@@ -571,15 +579,17 @@ public final class StreamLeader implements StreamEvents {
         return since;
     }
 
+    @Override
     public StreamMachine machine() {
         return machine;
     }
 
-    public HostedAccount account() {
+    @Override
+    public AccountContext account() {
         return account;
     }
 
-    public HostedGroup engine() {
+    public GroupContext group() {
         return engine;
     }
 

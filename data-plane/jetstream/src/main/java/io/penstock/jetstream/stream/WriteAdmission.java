@@ -1,7 +1,7 @@
 package io.penstock.jetstream.stream;
 
 import io.penstock.jetstream.group.DiskSpace;
-import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.state.StreamSet;
 import io.penstock.protocol.jetstream.JsError;
 import java.util.ArrayDeque;
@@ -15,17 +15,23 @@ import java.util.ArrayDeque;
 public final class WriteAdmission {
     private static final long LOOK_NANOS = 20_000_000L;
 
-    private final HostedGroup engine;
+    private final GroupContext engine;
     private final DiskSpace room;
     private final ArrayDeque<Incoming> waiting = new ArrayDeque<>();
 
-    public WriteAdmission(HostedGroup engine, DiskSpace room) {
+    WriteAdmission(GroupContext engine) {
         this.engine = engine;
-        this.room = room;
+        this.room = engine.room();
     }
 
-    /** Whether the message may go into the log now. Otherwise it has been refused, or comes again by itself. */
-    public boolean passes(Incoming command) {
+    /** Puts a message into the log, now or when there is room, or refuses it. */
+    void propose(Incoming command) {
+        if (!engine.writable() || passes(command)) {
+            engine.propose(command.stream().account().name(), command.record(), command);
+        }
+    }
+
+    private boolean passes(Incoming command) {
         if (room.full()) {
             command.applied(new StreamSet.Refused(JsError.STORAGE_RESOURCES_EXCEEDED.of()));
             return false;

@@ -37,7 +37,7 @@ class BatcherTest {
         log.start(new TestingIdleMachine(), 0);
         Batcher batcher = new Batcher(loop, log);
         for (Waiter waiter : records) {
-            batcher.add(new byte[1], waiter);
+            batcher.add("A", new byte[1], waiter);
         }
         batcher.pump();
         return log.asyncProposals();

@@ -3,11 +3,11 @@ package io.penstock.jetstream.api.catalog;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
-import io.penstock.jetstream.group.CheckpointParts;
 import io.penstock.jetstream.group.Waiter;
-import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.loop.Countdown;
 import io.penstock.jetstream.state.Headers;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
@@ -19,6 +19,8 @@ import io.penstock.protocol.jetstream.JsError;
 import io.penstock.storage.StorageException;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,82 +28,92 @@ import org.slf4j.LoggerFactory;
  * {@code $JS.API.ACCOUNT.PURGE.<account>} on a server outside a cluster: deletes every stream of an account, also of one
  * that no longer exists. Only the system account is heard. In a cluster the metadata's leader answers instead.
  */
-public final class AccountPurge {
+final class AccountPurge {
     private static final Logger LOG = LoggerFactory.getLogger(AccountPurge.class);
     private static final String PREFIX = "$JS.API.ACCOUNT.PURGE.";
     private static final String TYPE = "io.nats.jetstream.api.v1.account_purge_response";
 
-    private final GroupHost host;
-    private final CheckpointParts checkpoints;
+    private final GroupHosts hosts;
+    private final ChangeQueue queue;
     private final InternalClient system;
 
-    /**
-     * @param checkpoints a round of them removes the files of deleted streams
-     * @param system a client of the system account
-     */
-    public AccountPurge(GroupHost host, CheckpointParts checkpoints, InternalClient system) {
-        this.host = host;
-        this.checkpoints = checkpoints;
+    /** @param system a client of the system account */
+    AccountPurge(GroupHosts hosts, ChangeQueue queue, InternalClient system) {
+        this.hosts = hosts;
+        this.queue = queue;
         this.system = system;
     }
 
     /** Answers requests until the subscription is closed. */
-    public InternalSubscription serve() {
+    InternalSubscription serve() {
         return system.subscribe(PREFIX + "*", message -> {
             String account = Subjects.toUtf8(message.subject().substring(PREFIX.length()));
             String reply = message.reply();
-            host.loop().execute(() -> host.configure(() -> purge(account, reply)));
+            hosts.control().execute(() -> purge(hosts.control().account(account), reply));
         });
     }
 
-    private void purge(String account, String reply) {
-        HostedGroup engine = host.engine(GroupHost.SOLO);
-        List<StreamMachine> streams = engine.streams().all().stream()
-                .filter(stream -> stream.account().equals(account))
-                .toList();
-        LOG.info("purges account {}: {} streams", account, streams.size());
-        try {
-            engine.streams().discardUnopened(account);
-        } catch (StorageException e) {
-            fail(reply, JsError.STREAM_GENERAL_ERROR.of(e.getMessage()));
-            return;
-        }
-        deleteNext(engine, streams.iterator(), reply);
+    private void purge(HostedAccount account, String reply) {
+        queue.add(account, () -> {
+            LOG.info(
+                    "purges account {}: {} streams",
+                    account.name(),
+                    account.context().shared().directory().size());
+            AtomicReference<ApiError> failure = new AtomicReference<>();
+            Countdown countdown = new Countdown(() -> hosts.control().execute(() -> {
+                queue.done(account);
+                answer(reply, failure.get());
+            }));
+            for (HostedGroup group : hosts.groups().solo().all()) {
+                Runnable done = countdown.part();
+                hosts.of(group)
+                        .execute(() -> purge(group, account.name(), error -> {
+                            failure.compareAndSet(null, error);
+                            done.run();
+                        }));
+            }
+            countdown.start();
+        });
     }
 
-    private void deleteNext(HostedGroup engine, Iterator<StreamMachine> streams, String reply) {
+    /** Deletes the account's streams in one log, on its loop. {@code done} gets an error or null, on any thread. */
+    private void purge(HostedGroup group, String account, Consumer<ApiError> done) {
+        List<StreamMachine> streams = group.streams().all().stream()
+                .filter(stream -> stream.account().equals(account))
+                .toList();
+        try {
+            group.streams().discardUnopened(account);
+        } catch (StorageException e) {
+            done.accept(JsError.STREAM_GENERAL_ERROR.of(e.getMessage()));
+            return;
+        }
+        deleteNext(group, streams.iterator(), done);
+    }
+
+    private void deleteNext(HostedGroup group, Iterator<StreamMachine> streams, Consumer<ApiError> done) {
         if (!streams.hasNext()) {
-            host.configured();
-            var _ = checkpoints
-                    .round()
-                    .whenComplete((durable, failure) -> host.loop().execute(() -> answer(reply, null)));
+            // A round of checkpoints removes the files of deleted streams.
+            var _ = group.checkpoint().whenComplete((durable, failure) -> done.accept(null));
             return;
         }
         StreamMachine stream = streams.next();
-        engine.propose(RecordType.STREAM_DELETE, stream.id(), new byte[0], new Waiter() {
+        group.context().propose(RecordType.STREAM_DELETE, stream.id(), new byte[0], new Waiter() {
             @Override
             public void applied(Object result) {
                 if (result instanceof StreamSet.Refused refused && !refused.equals(StreamSet.GONE)) {
-                    fail(reply, refused.error());
+                    done.accept(refused.error());
                     return;
                 }
-                HostedAccount owner = host.enabled(stream.account());
-                if (owner != null) {
-                    owner.advisories().stream("DELETED", stream.config().name(), "delete");
-                }
-                deleteNext(engine, streams, reply);
+                hosts.of(group).account(stream.account()).advisories().stream(
+                        "DELETED", stream.config().name(), "delete");
+                deleteNext(group, streams, done);
             }
 
             @Override
             public void unknown(Throwable cause) {
-                fail(reply, JsError.STREAM_GENERAL_ERROR.of(String.valueOf(cause.getMessage())));
+                done.accept(JsError.STREAM_GENERAL_ERROR.of(String.valueOf(cause.getMessage())));
             }
         });
-    }
-
-    private void fail(String reply, ApiError error) {
-        host.configured();
-        answer(reply, error);
     }
 
     private void answer(String reply, ApiError error) {

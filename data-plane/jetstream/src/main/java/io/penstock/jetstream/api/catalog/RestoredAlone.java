@@ -1,27 +1,29 @@
 package io.penstock.jetstream.api.catalog;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.api.request.Views;
 import io.penstock.jetstream.backup.RestoreEnd;
 import io.penstock.jetstream.backup.RestoreTarget;
-import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedAccount;
-import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StreamConfig;
 
 /** A node alone takes in a stream from a backup. */
-public final class RestoredAlone implements RestoreTarget {
-    private final StreamChanges changes;
+final class RestoredAlone implements RestoreTarget {
+    private final StandaloneLimits limits;
+    private final ChangeQueue queue;
     private final HostedAccount account;
     private final StreamConfig config;
 
-    public RestoredAlone(JetStreamOptions options, StreamChanges changes, HostedAccount account, StreamConfig given) {
-        this.changes = changes;
+    RestoredAlone(StandaloneLimits limits, ChangeQueue queue, HostedAccount account, StreamConfig given) {
+        this.limits = limits;
+        this.queue = queue;
         this.account = account;
-        this.config = changes.rules(account, given, false).check(given);
+        this.config = limits.rules(account, given, false).check(given);
         if (config.numReplicas() > 1) {
             throw JsError.STREAM_REPLICAS_NOT_SUPPORTED.raise();
         }
@@ -34,24 +36,36 @@ public final class RestoredAlone implements RestoreTarget {
 
     @Override
     public void check(long bytes) {
-        if (account.stream(config.name()) != null) {
+        if (account.context().shared().directory().get(config.name()) != null) {
             throw JsError.STREAM_NAME_EXIST_RESTORE_FAILED.raise();
         }
-        StreamChanges.checkOverlap(account, config.name(), config);
-        changes.checkLimits(account, config, null);
-        Resources.checkRestore(account, config, bytes);
+        StandaloneLimits.checkOverlap(account, config.name(), config);
+        limits.checkLimits(account, config, null);
+        Resources.checkRestore(account.context(), config, bytes);
     }
 
     @Override
-    public void complete(StreamMachine stream, byte[] end, Outcome outcome) {
-        GroupHost host = account.host();
-        // One configuration changes at a time, so nobody takes the name between the check and the record.
-        host.configure(() -> new RestoreEnd(this, outcome, host::configured, () -> {
-                    host.engine(GroupHost.SOLO).arrived(stream);
-                    host.configured();
-                    outcome.done(
-                            JetStreamJson.tree(Views.stream(account.stream(config.name()), true, false, null, null)));
-                })
-                .take(host, stream, end));
+    public void complete(Restored restored, Outcome outcome) {
+        // The account's streams change one at a time, so nobody takes the name between the check and the record.
+        RestoreEnd end = new RestoreEnd(this, outcome, () -> queue.done(account), () -> show(restored, outcome));
+        queue.add(account, () -> end.take(account.host().context(), restored));
+    }
+
+    private void show(Restored restored, Outcome outcome) {
+        GroupHost host =
+                account.host().hosts().byIndex(restored.group().loopContext().index());
+        host.execute(() -> {
+            host.group(restored.group().name()).arrived(restored.stream());
+            StreamLeader stream = host.account(account.name()).stream(config.name());
+            ObjectNode info = stream == null ? null : JetStreamJson.tree(Views.stream(stream, true, false, null, null));
+            account.host().execute(() -> {
+                queue.done(account);
+                if (info == null) {
+                    outcome.unknown(new IllegalStateException("JetStream has stopped"));
+                } else {
+                    outcome.done(info);
+                }
+            });
+        });
     }
 }

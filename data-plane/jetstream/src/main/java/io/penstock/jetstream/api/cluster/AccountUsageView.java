@@ -67,7 +67,7 @@ final class AccountUsageView {
 
     /** The account's limits for streams of this kind. */
     static JetStreamLimits limits(HostedAccount account, int replicas) {
-        JetStreamLimits limits = Resources.limits(account, replicas);
+        JetStreamLimits limits = Resources.limits(account.context(), replicas);
         if (limits == null) {
             throw JsError.NO_LIMITS.raise();
         }
@@ -80,7 +80,7 @@ final class AccountUsageView {
      * @param before its configuration so far, null for a new one
      */
     void check(HostedAccount account, StreamConfig config, StreamConfig before) {
-        Restrictions.checkStream(account, config, before);
+        Restrictions.checkStream(account.context(), config, before);
         JetStreamLimits limits = limits(account, config.numReplicas());
         boolean tiered = !account.limits().tiers().isEmpty();
         boolean memory = config.storage() == StorageType.MEMORY;
@@ -128,7 +128,10 @@ final class AccountUsageView {
         node.set(
                 "api",
                 JetStreamJson.tree(new ApiStats(
-                        ServerIdentity.API_LEVEL, account.apiTotal(), account.apiErrors(), account.apiWaiting())));
+                        ServerIdentity.API_LEVEL,
+                        account.context().shared().apiTotal(),
+                        account.context().shared().apiErrors(),
+                        account.requests().waiting())));
         if (tiered) {
             ObjectNode tiers = node.putObject("tiers");
             new TreeMap<>(limits.tiers()).forEach((name, own) -> {

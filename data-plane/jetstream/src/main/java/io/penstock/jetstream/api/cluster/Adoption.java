@@ -9,6 +9,7 @@ import io.penstock.jetstream.cluster.meta.MetaRecord;
 import io.penstock.jetstream.cluster.meta.NodeEntry;
 import io.penstock.jetstream.cluster.placement.GroupPlacer;
 import io.penstock.jetstream.cluster.rpc.PeerRpc;
+import io.penstock.jetstream.group.GroupName;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.state.Phase;
@@ -57,7 +58,7 @@ public final class Adoption {
 
     /** Offers what the metadata does not have. */
     public void step() {
-        HostedGroup solo = host.engine(GroupHost.SOLO);
+        HostedGroup solo = host.group(GroupName.SOLO);
         String leader = machine.leader();
         NodeEntry self = machine.state().node(settings.name());
         if (solo == null || leader.isEmpty() || self == null || self.state() != NodeEntry.State.MEMBER) {

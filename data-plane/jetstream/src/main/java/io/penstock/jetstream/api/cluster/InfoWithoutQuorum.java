@@ -2,11 +2,12 @@ package io.penstock.jetstream.api.cluster;
 
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.Replica;
-import io.penstock.jetstream.api.JsApi;
+import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.Requests;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.stream.StreamRequests;
 import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.state.Phase;
@@ -32,8 +33,8 @@ public final class InfoWithoutQuorum {
      * @return false when the request is another, there is no replica here, or a leader is or can be elected
      */
     public static boolean answer(ApiCall call, String type, StreamAssignment assignment) {
-        HostedGroup engine = call.account().host().engine(assignment.group());
-        if (!type.equals(TYPE) || engine == null || !lacksQuorum(engine) || JsApi.levelTooHigh(call)) {
+        HostedGroup engine = call.account().host().group(assignment.group());
+        if (!type.equals(TYPE) || engine == null || !lacksQuorum(engine.context()) || Calls.levelTooHigh(call)) {
             return false;
         }
         StreamMachine stream = engine.streams().byGeneration(assignment.generation());
@@ -43,18 +44,20 @@ public final class InfoWithoutQuorum {
             return false;
         }
         try {
-            Requests.StreamInfoRequest request = JsApi.optional(
-                    call, Requests.StreamInfoRequest.class, engine.options().strict());
-            StreamRequests.info(call, request, engine, stream);
+            Requests.StreamInfoRequest request = Calls.optional(
+                    call,
+                    Requests.StreamInfoRequest.class,
+                    engine.context().options().strict());
+            StreamRequests.info(call, request, engine.context(), stream);
         } catch (InvalidJsonException e) {
             Responder.error(call, TYPE, JsError.INVALID_JSON.of(e.getMessage()));
         }
         return true;
     }
 
-    private static boolean lacksQuorum(HostedGroup engine) {
+    private static boolean lacksQuorum(GroupContext engine) {
         if (engine.isStopped()
-                || engine.host().assignments().expelled()
+                || engine.assignments().expelled()
                 || !(engine.log() instanceof RaftGroup group)
                 || !group.leader().isEmpty()) {
             return false;

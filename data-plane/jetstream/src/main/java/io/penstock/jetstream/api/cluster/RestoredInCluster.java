@@ -10,7 +10,6 @@ import io.penstock.jetstream.cluster.meta.MetaRecord;
 import io.penstock.jetstream.cluster.placement.GroupPlacer;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedAccount;
-import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
@@ -72,17 +71,17 @@ final class RestoredInCluster implements RestoreTarget {
         }
         api.overlap(account.name(), config);
         new AccountUsageView(machine.state()).check(account, config, null);
-        Resources.checkRestore(account, config, bytes);
+        Resources.checkRestore(account.context(), config, bytes);
         placing.find(config);
     }
 
     @Override
-    public void complete(StreamMachine stream, byte[] end, Outcome outcome) {
+    public void complete(Restored restored, Outcome outcome) {
         // Changes of an account come one after the other, so nobody takes the name meanwhile.
         Runnable free = () -> api.done(account.name());
         api.serially(
                 account.name(),
-                () -> new RestoreEnd(this, outcome, free, () -> takeIn(outcome)).take(host, stream, end));
+                () -> new RestoreEnd(this, outcome, free, () -> takeIn(outcome)).take(host.context(), restored));
     }
 
     private static JsException notTaken() {

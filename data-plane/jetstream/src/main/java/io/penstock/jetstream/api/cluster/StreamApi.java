@@ -3,13 +3,13 @@ package io.penstock.jetstream.api.cluster;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.jetstream.account.AccountQuotas;
-import io.penstock.jetstream.api.JsApi;
-import io.penstock.jetstream.api.catalog.AccountPolicy;
 import io.penstock.jetstream.api.catalog.ConsumerLimitChanges;
-import io.penstock.jetstream.api.catalog.DeletionProtection;
+import io.penstock.jetstream.api.request.AccountPolicy;
+import io.penstock.jetstream.api.request.DeletionProtection;
 import io.penstock.jetstream.api.request.DryRun;
 import io.penstock.jetstream.api.request.RequestBodies;
 import io.penstock.jetstream.api.request.Responder;
+import io.penstock.jetstream.api.request.ResponseTypes;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.backup.RestoreTarget;
 import io.penstock.jetstream.cluster.hosting.GroupHosting;
@@ -97,7 +97,7 @@ public final class StreamApi {
         return switch (area) {
             case "INFO" -> led(call, "account_info_response", () -> lists.info(call));
             case "STREAM" -> stream(call, tokens, verb);
-            case "CONSUMER" -> named(call, JsApi.responseType(tokens), token(tokens, deeper(verb) ? 5 : 4));
+            case "CONSUMER" -> named(call, ResponseTypes.of(tokens), token(tokens, deeper(verb) ? 5 : 4));
             // The system account's: to others it is as if there were no such requests.
             case "META", "SERVER", "ACCOUNT" -> true;
             default -> false;
@@ -126,7 +126,7 @@ public final class StreamApi {
             case "PEER" -> {
                 boolean known = "REMOVE".equals(name) || "EVACUATE".equals(name);
                 String target = token(tokens, 5);
-                String type = JsApi.responseType(tokens);
+                String type = ResponseTypes.of(tokens);
                 yield !known || led(call, type, () -> removePeer(call, type, target));
             }
             case "LEADER" -> named(call, "stream_leader_stepdown_response", token(tokens, 5));
@@ -390,7 +390,9 @@ public final class StreamApi {
                 overlap(account.name(), config);
                 new AccountUsageView(machine.state()).check(account, config, null);
                 GroupPlacer.Found found = placing.find(
-                        account.isMetering() ? config.toBuilder().maxBytes(-1).build() : config);
+                        account.context().isMetering()
+                                ? config.toBuilder().maxBytes(-1).build()
+                                : config);
                 group = found.group();
                 if (found.made() != null) {
                     records.add(found.made());

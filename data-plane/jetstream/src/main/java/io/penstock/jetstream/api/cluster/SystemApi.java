@@ -232,7 +232,7 @@ public final class SystemApi {
         if (heard == null || standing.isRemoved() || !heard.hasInterest(subject)) {
             return;
         }
-        ObjectNode advisory = Advisories.event(host, "io.nats.jetstream.advisory.v1.domain_leader_elected")
+        ObjectNode advisory = Advisories.event(host.context(), "io.nats.jetstream.advisory.v1.domain_leader_elected")
                 .put("leader", ClusterViews.shortName(settings.name()));
         Advisories.withReplicas(advisory, replicas).put("cluster", settings.cluster());
         if (!host.options().domain().isEmpty()) {

@@ -1,7 +1,7 @@
 package io.penstock.jetstream.api.consumer;
 
 import io.penstock.jetstream.assignment.Assignments;
-import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.state.ConsumerRules;
 import io.penstock.jetstream.state.ConsumerState;
 import io.penstock.jetstream.stream.StreamLeader;
@@ -27,13 +27,13 @@ final class ComingHaAssets {
      * @throws io.penstock.protocol.jetstream.JsException 10023 when a node has none left
      */
     Runnable admit(StreamLeader stream, String name, ConsumerConfig config) {
-        HostedGroup engine = stream.engine();
-        Coming asset = new Coming(engine.group(), stream.id(), name);
+        GroupContext engine = stream.group();
+        Coming asset = new Coming(engine.name(), stream.id(), name);
         if (!engine.replicated() || !adds(stream, name, config) || coming.contains(asset)) {
             return () -> {};
         }
-        Assignments cluster = engine.host().assignments();
-        if (!cluster.takesHaAsset(engine.group(), node -> comingTo(cluster, node))) {
+        Assignments cluster = engine.assignments();
+        if (!cluster.takesHaAsset(engine.name(), node -> comingTo(cluster, node))) {
             throw JsError.INSUFFICIENT_RESOURCES.raise();
         }
         coming.add(asset);

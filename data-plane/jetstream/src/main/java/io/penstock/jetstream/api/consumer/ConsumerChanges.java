@@ -2,8 +2,8 @@ package io.penstock.jetstream.api.consumer;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.account.AccountQuotas;
-import io.penstock.jetstream.account.AuditEvents;
-import io.penstock.jetstream.api.JsApi;
+import io.penstock.jetstream.api.request.AuditEvents;
+import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.ClusterViews;
 import io.penstock.jetstream.api.request.DryRun;
 import io.penstock.jetstream.api.request.Requests;
@@ -79,7 +79,7 @@ public final class ConsumerChanges {
         if (asked.numReplicas() > 1 && options.clusterName().isEmpty()) {
             throw JsError.STREAM_REPLICAS_NOT_SUPPORTED.raise();
         }
-        create(call, JsApi.stream(call, streamName), name, asked, request);
+        create(call, Calls.stream(call, streamName), name, asked, request);
     }
 
     private static void checkNames(ConsumerConfig asked, String name, boolean durableForm, boolean named) {
@@ -112,7 +112,7 @@ public final class ConsumerChanges {
     private void create(
             ApiCall call, StreamLeader stream, String name, ConsumerConfig asked, Requests.ConsumerCreate request) {
         HostedAccount account = call.account();
-        StreamConfig parent = ClusterViews.config(stream.engine(), stream.machine());
+        StreamConfig parent = ClusterViews.config(stream.group(), stream.machine());
         ConsumerTiers tiers = new ConsumerTiers(options, account, parent);
         ConsumerConfig config =
                 new ConsumerConfigRules(options, tiers.limits(asked), parent, request.pedantic()).check(asked);
@@ -161,7 +161,7 @@ public final class ConsumerChanges {
             Responder.error(call, CREATED, e.error());
             return;
         }
-        stream.engine().propose(RecordType.CONSUMER_PUT, stream.id(), body, hold.until(result -> {
+        stream.group().propose(RecordType.CONSUMER_PUT, stream.id(), body, hold.until(result -> {
             if (result instanceof StreamSet.Refused refused) {
                 Responder.refused(call, CREATED, refused);
                 return;
@@ -176,7 +176,7 @@ public final class ConsumerChanges {
                     .consumer("CREATED", stream.machine().config().name(), id, exists ? "update" : "create");
             AuditEvents.consumer(call, exists ? "update" : "create", stream.name(), config);
         }));
-        stream.engine().afterPending(arrived);
+        stream.group().afterPending(stream.account().name(), arrived);
     }
 
     /** Says at once what the log would say later; answers whether there is such a consumer. */
@@ -211,11 +211,11 @@ public final class ConsumerChanges {
     // --- the others -----------------------------------------------------------------------------------------------
 
     public void delete(ApiCall call, String streamName, String name) {
-        JsApi.expectEmpty(call);
-        StreamLeader stream = JsApi.stream(call, streamName);
+        Calls.expectEmpty(call);
+        StreamLeader stream = Calls.stream(call, streamName);
         ConsumerConfig config = ConsumerRequests.consumer(stream, name).config();
         byte[] body = new ByteWriter(32).text(name).toBytes();
-        stream.engine().propose(RecordType.CONSUMER_DELETE, stream.id(), body, result -> {
+        stream.group().propose(RecordType.CONSUMER_DELETE, stream.id(), body, result -> {
             if (Boolean.TRUE.equals(result)) {
                 Responder.success(call, "consumer_delete_response");
                 call.account().advisories().consumer("DELETED", streamName, name, "delete");
@@ -227,14 +227,14 @@ public final class ConsumerChanges {
     }
 
     public void pause(ApiCall call, String streamName, String name) throws InvalidJsonException {
-        Requests.Pause request = JsApi.optional(call, Requests.Pause.class, options.strict());
-        StreamLeader stream = JsApi.stream(call, streamName);
+        Requests.Pause request = Calls.optional(call, Requests.Pause.class, options.strict());
+        StreamLeader stream = Calls.stream(call, streamName);
         ConsumerConfig config = ConsumerRequests.consumer(stream, name).config();
         Instant until = request.pauseUntil() == null ? GoTime.ZERO : request.pauseUntil();
         long now = call.account().host().loop().now();
         long nanos = until.equals(GoTime.ZERO) ? 0 : Math.max(0, GoTime.nanos(until));
         byte[] body = new ByteWriter(48).text(name).varint(nanos).toBytes();
-        stream.engine().propose(RecordType.CONSUMER_PAUSE, stream.id(), body, result -> {
+        stream.group().propose(RecordType.CONSUMER_PAUSE, stream.id(), body, result -> {
             if (result instanceof StreamSet.Refused refused) {
                 Responder.refused(call, "consumer_pause_response", refused);
                 return;
@@ -254,7 +254,7 @@ public final class ConsumerChanges {
         Requests.Reset request = call.body().length == 0
                 ? new Requests.Reset(0)
                 : JetStreamJson.readOne(call.body(), Requests.Reset.class);
-        StreamLeader stream = JsApi.stream(call, streamName);
+        StreamLeader stream = Calls.stream(call, streamName);
         ConsumerLeader consumer = ConsumerRequests.consumer(stream, name);
         if (request.seq() > 0) {
             checkReset(stream, consumer.config(), request.seq());
@@ -263,7 +263,7 @@ public final class ConsumerChanges {
         long target = request.seq() > 0 ? request.seq() : consumer.live().ackFloorStream() + 1;
         byte[] body =
                 new ByteWriter(24).varint(consumer.live().id()).varint(target).toBytes();
-        stream.engine().propose(RecordType.CONSUMER_RESET, stream.id(), body, result -> {
+        stream.group().propose(RecordType.CONSUMER_RESET, stream.id(), body, result -> {
             ConsumerLeader now = stream.consumer(name);
             if (!(result instanceof Long sequence) || sequence == 0 || now == null) {
                 Responder.error(call, "consumer_reset_response", JsError.CONSUMER_NOT_FOUND.of());

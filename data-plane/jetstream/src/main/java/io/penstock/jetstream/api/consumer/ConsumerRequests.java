@@ -2,11 +2,11 @@ package io.penstock.jetstream.api.consumer;
 
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.jetstream.api.JsApi;
+import io.penstock.jetstream.api.request.Calls;
+import io.penstock.jetstream.api.request.Pages;
 import io.penstock.jetstream.api.request.Requests;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.request.Views;
-import io.penstock.jetstream.api.stream.StreamRequests;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.consumer.ConsumerLeader;
 import io.penstock.jetstream.host.ApiCall;
@@ -29,30 +29,30 @@ public final class ConsumerRequests {
     }
 
     public void names(ApiCall call, String stream) throws InvalidJsonException {
-        Requests.Paged request = JsApi.optional(call, Requests.Paged.class, options.strict());
-        List<ConsumerLeader> all = new ArrayList<>(JsApi.stream(call, stream).consumers());
-        int from = StreamRequests.from(request.offset(), all.size());
-        ObjectNode fields = StreamRequests.page(all.size(), from, Views.NAMES_PAGE);
+        Requests.Paged request = Calls.optional(call, Requests.Paged.class, options.strict());
+        List<ConsumerLeader> all = new ArrayList<>(Calls.stream(call, stream).consumers());
+        int from = Pages.from(request.offset(), all.size());
+        ObjectNode fields = Pages.page(all.size(), from, Views.NAMES_PAGE);
         ArrayNode names = fields.putArray("consumers");
-        StreamRequests.slice(all, from, Views.NAMES_PAGE).forEach(c -> names.add(c.name()));
+        Pages.slice(all, from, Views.NAMES_PAGE).forEach(c -> names.add(c.name()));
         Responder.ok(call, "consumer_names_response", fields);
     }
 
     public void list(ApiCall call, String stream) throws InvalidJsonException {
-        Requests.Paged request = JsApi.optional(call, Requests.Paged.class, options.strict());
-        StreamLeader owner = JsApi.stream(call, stream);
+        Requests.Paged request = Calls.optional(call, Requests.Paged.class, options.strict());
+        StreamLeader owner = Calls.stream(call, stream);
         List<ConsumerLeader> all = new ArrayList<>(owner.consumers());
-        int from = StreamRequests.from(request.offset(), all.size());
-        ObjectNode fields = StreamRequests.page(all.size(), from, Views.LIST_PAGE);
+        int from = Pages.from(request.offset(), all.size());
+        ObjectNode fields = Pages.page(all.size(), from, Views.LIST_PAGE);
         ArrayNode list = fields.putArray("consumers");
-        StreamRequests.slice(all, from, Views.LIST_PAGE)
+        Pages.slice(all, from, Views.LIST_PAGE)
                 .forEach(c -> list.add(JetStreamJson.tree(Views.consumer(owner, c, false))));
         Responder.ok(call, "consumer_list_response", fields);
     }
 
     public void info(ApiCall call, String stream, String name) {
-        JsApi.expectEmpty(call);
-        StreamLeader owner = JsApi.stream(call, stream);
+        Calls.expectEmpty(call);
+        StreamLeader owner = Calls.stream(call, stream);
         Responder.ok(
                 call, "consumer_info_response", JetStreamJson.tree(Views.consumer(owner, consumer(owner, name), true)));
     }
@@ -74,7 +74,7 @@ public final class ConsumerRequests {
         ConsumerLeader consumer = owner == null ? null : owner.consumer(name);
         if (consumer == null) {
             status(call, "503", "Nats-Subject: " + Subjects.toUtf8(call.subject()) + "\r\n");
-        } else if (consumer.config().deliverSubject().isEmpty() && JsApi.levelTooHigh(call)) {
+        } else if (consumer.config().deliverSubject().isEmpty() && Calls.levelTooHigh(call)) {
             status(call, "412 Required Api Level", "");
         } else {
             consumer.pull(call.reply(), call.body());

@@ -17,7 +17,7 @@ import io.penstock.protocol.jetstream.StreamConfig;
 public record ConsumerTiers(JetStreamOptions options, HostedAccount account, StreamConfig stream) {
     /** @throws io.penstock.protocol.jetstream.JsException 10120 when there are none */
     JetStreamLimits limits(ConsumerConfig consumer) {
-        JetStreamLimits limits = Resources.limits(account, tier(consumer));
+        JetStreamLimits limits = Resources.limits(account.context(), tier(consumer));
         if (limits == null) {
             throw JsError.NO_LIMITS.raise();
         }
@@ -26,7 +26,7 @@ public record ConsumerTiers(JetStreamOptions options, HostedAccount account, Str
 
     private int tier(ConsumerConfig consumer) {
         int own = ConsumerRules.replicas(consumer, stream);
-        return tiered() && Resources.limits(account, own) != null ? own : stream.numReplicas();
+        return tiered() && Resources.limits(account.context(), own) != null ? own : stream.numReplicas();
     }
 
     private boolean tiered() {
@@ -47,7 +47,7 @@ public record ConsumerTiers(JetStreamOptions options, HostedAccount account, Str
     public int mostInAll() {
         long places = 0;
         for (int replicas = tiered() ? 1 : stream.numReplicas(); replicas <= stream.numReplicas(); replicas++) {
-            JetStreamLimits limits = Resources.limits(account, replicas);
+            JetStreamLimits limits = Resources.limits(account.context(), replicas);
             if (limits != null) {
                 if (limits.consumers() <= 0) {
                     return most(0);

@@ -4,7 +4,7 @@ import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.Replica;
 import io.penstock.jetstream.account.PeerViews;
 import io.penstock.jetstream.assignment.Assignments;
-import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.ClusterInfo;
 import io.penstock.protocol.jetstream.GoTime;
@@ -18,8 +18,8 @@ public final class ClusterViews {
     private ClusterViews() {}
 
     /** The group of an engine as this node sees it; null on a node alone. */
-    public static ClusterInfo of(HostedGroup engine) {
-        if (!engine.host().clustered()) {
+    public static ClusterInfo of(GroupContext engine) {
+        if (!engine.clustered()) {
             return null;
         }
         String cluster = engine.options().clusterName();
@@ -34,7 +34,7 @@ public final class ClusterViews {
         }
         return new ClusterInfo(
                 cluster,
-                engine.group(),
+                engine.name(),
                 group.leader(),
                 engine.leaderSince() == 0 ? null : GoTime.instant(engine.leaderSince()),
                 true,
@@ -50,7 +50,7 @@ public final class ClusterViews {
      *
      * @param asked the consumer's {@code num_replicas}; 0 for as many as the stream has
      */
-    static ClusterInfo ofConsumer(HostedGroup engine, int asked) {
+    static ClusterInfo ofConsumer(GroupContext engine, int asked) {
         ClusterInfo group = of(engine);
         if (group == null || asked == 0 || asked > group.replicas().size()) {
             return group;
@@ -70,12 +70,12 @@ public final class ClusterViews {
     }
 
     /** Where a stream is to be; null when it is there. */
-    static Assignments.Desired desired(HostedGroup engine, StreamMachine stream) {
-        return engine.host().clustered() ? engine.host().assignments().desired(stream) : null;
+    static Assignments.Desired desired(GroupContext engine, StreamMachine stream) {
+        return engine.clustered() ? engine.assignments().desired(stream) : null;
     }
 
     /** A stream's configuration with the replicas and the placement that were asked for, which it may not have yet. */
-    public static StreamConfig config(HostedGroup engine, StreamMachine stream) {
+    public static StreamConfig config(GroupContext engine, StreamMachine stream) {
         Assignments.Desired desired = desired(engine, stream);
         return desired == null ? stream.config() : stream.config().placedAs(desired.config());
     }

@@ -1,7 +1,6 @@
 package io.penstock.jetstream.api.request;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.penstock.jetstream.api.JsApi;
 import io.penstock.jetstream.config.StreamConfigRules;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.protocol.jetstream.InvalidJsonException;
@@ -79,7 +78,7 @@ public final class RequestBodies {
 
     /** A body that may be left out. */
     public static <T> T optional(ApiCall call, Class<T> type, boolean strict) throws InvalidJsonException {
-        return JsApi.optional(call, type, strict);
+        return Calls.optional(call, type, strict);
     }
 
     /** A node, which must be named. */
@@ -93,6 +92,6 @@ public final class RequestBodies {
 
     /** Sees to it that a request without a body has none. */
     public static void expectEmpty(ApiCall call) {
-        JsApi.expectEmpty(call);
+        Calls.expectEmpty(call);
     }
 }

@@ -1,16 +1,23 @@
 package io.penstock.jetstream.api.request;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.jetstream.account.AuditEvents;
 import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.state.Headers;
 import io.penstock.jetstream.state.StreamSet;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.JetStreamJson;
+import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.JsException;
+import io.penstock.storage.DamagedMessageException;
+import io.penstock.storage.ReadFailedException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Writes the answers of the API: type, error, then the fields of the answer. */
 public final class Responder {
+    private static final Logger LOG = LoggerFactory.getLogger(Responder.class);
     private static final String PREFIX = "io.nats.jetstream.api.v1.";
 
     private Responder() {}
@@ -32,6 +39,31 @@ public final class Responder {
 
     public static void error(ApiCall call, String type, ApiError error) {
         send(call, error, error(type, error));
+    }
+
+    /** Answers a request whose handler threw. */
+    public static void failed(ApiCall call, String type, RuntimeException cause) {
+        ApiError error = switch (cause) {
+            case JsException refusal -> refusal.error();
+            case ReadFailedException e -> {
+                LOG.warn(
+                        "request {} of account {} failed: {}",
+                        call.subject(),
+                        call.account().name(),
+                        e.getMessage());
+                yield JsError.STREAM_GENERAL_ERROR.of(e.description());
+            }
+            case DamagedMessageException e -> JsError.STREAM_GENERAL_ERROR.of(e.description());
+            default -> {
+                LOG.error(
+                        "request {} of account {} failed",
+                        call.subject(),
+                        call.account().name(),
+                        cause);
+                yield JsError.STREAM_GENERAL_ERROR.of("internal error, see the server's log");
+            }
+        };
+        error(call, type, error);
     }
 
     public static byte[] error(String type, ApiError error) {
@@ -69,11 +101,13 @@ public final class Responder {
     }
 
     private static void send(ApiCall call, ApiError error, byte[] bytes) {
-        call.account().countApi(error != null);
+        call.account().context().shared().countApi(error != null);
         if (call.reply() != null) {
             call.account().send(call.reply(), null, Headers.NONE, bytes);
         }
-        call.account().advisories().audit(call, bytes);
+        GroupHost host = call.account().host();
+        host.options().latencies().apiRequest().record(host.loop().steady() - call.heard());
+        call.account().advisories().audit(call.subject(), call.body(), call.origin(), bytes);
         AuditEvents.answered(call, error);
     }
 }

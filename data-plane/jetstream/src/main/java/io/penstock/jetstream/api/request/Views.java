@@ -3,11 +3,12 @@ package io.penstock.jetstream.api.request;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.ServerIdentity;
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.jetstream.account.Account;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.consumer.ConsumerLeader;
+import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.host.HostedAccount;
-import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.state.ConsumerState;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.stream.StreamLeader;
@@ -61,11 +62,11 @@ public final class Views {
     /** A stream, with metadata about the server's version when {@code versions}. */
     public static StreamInfo stream(
             StreamLeader stream, boolean versions, boolean leader, Map<String, Long> subjects, List<Long> deleted) {
-        return stream(stream.engine(), stream.machine(), versions, leader, subjects, deleted);
+        return stream(stream.group(), stream.machine(), versions, leader, subjects, deleted);
     }
 
     public static StreamInfo stream(
-            HostedGroup engine,
+            GroupContext engine,
             StreamMachine machine,
             boolean versions,
             boolean leader,
@@ -88,11 +89,11 @@ public final class Views {
     }
 
     /** A stream as a node has it that may not lead it: as far as its log is applied there. */
-    public static StreamInfo replica(HostedGroup engine, StreamMachine machine) {
+    public static StreamInfo replica(GroupContext engine, StreamMachine machine) {
         return stream(engine, machine, true, true, null, null);
     }
 
-    private static ClusterInfo cluster(HostedGroup engine, boolean aloneToo) {
+    private static ClusterInfo cluster(GroupContext engine, boolean aloneToo) {
         ClusterInfo cluster = ClusterViews.of(engine);
         return cluster == null && aloneToo ? ClusterInfo.alone(engine.options().serverName()) : cluster;
     }
@@ -120,17 +121,17 @@ public final class Views {
 
     /** A consumer, with metadata about the server's version when {@code versions}. */
     public static ConsumerInfo consumer(StreamLeader stream, ConsumerLeader consumer, boolean versions) {
-        return consumer(stream.engine(), stream.machine(), consumer.live(), consumer, versions);
+        return consumer(stream.group(), stream.machine(), consumer.live(), consumer, versions);
     }
 
     /** A consumer as a node has it that does not lead its stream: who waits and what is undelivered only leaders know. */
-    public static ConsumerInfo replica(HostedGroup engine, StreamMachine stream, ConsumerState consumer) {
+    public static ConsumerInfo replica(GroupContext engine, StreamMachine stream, ConsumerState consumer) {
         return consumer(engine, stream, consumer, null, true);
     }
 
     /** @param led the consumer at work, null where it is not led */
     private static ConsumerInfo consumer(
-            HostedGroup engine, StreamMachine stream, ConsumerState consumer, ConsumerLeader led, boolean versions) {
+            GroupContext engine, StreamMachine stream, ConsumerState consumer, ConsumerLeader led, boolean versions) {
         return new ConsumerInfo(
                 stream.config().name(),
                 consumer.name(),
@@ -166,7 +167,8 @@ public final class Views {
 
     /** An account's usage and limits. */
     public static ObjectNode account(HostedAccount account) {
-        Resources.Usage u = Resources.usage(account);
+        Account shared = account.context().shared();
+        Resources.Usage u = shared.usage();
         JetStreamLimits limits = account.limits();
         boolean tiered = !limits.tiers().isEmpty();
         ObjectNode node = JetStreamJson.tree(tier(u, tiered ? zero() : limits(limits)));
@@ -177,7 +179,10 @@ public final class Views {
         node.set(
                 "api",
                 JetStreamJson.tree(new ApiStats(
-                        ServerIdentity.API_LEVEL, account.apiTotal(), account.apiErrors(), account.apiWaiting())));
+                        ServerIdentity.API_LEVEL,
+                        shared.apiTotal(),
+                        shared.apiErrors(),
+                        account.requests().waiting())));
         if (tiered) {
             ObjectNode tiers = JetStreamJson.object();
             new TreeMap<>(limits.tiers()).forEach((name, tierLimits) -> {

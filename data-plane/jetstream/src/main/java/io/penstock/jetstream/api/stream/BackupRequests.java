@@ -4,13 +4,11 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.JetStreamLimits;
-import io.penstock.jetstream.account.AuditEvents;
 import io.penstock.jetstream.account.Resources;
-import io.penstock.jetstream.api.JsApi;
-import io.penstock.jetstream.api.catalog.AccountPolicy;
-import io.penstock.jetstream.api.catalog.RestoredAlone;
-import io.penstock.jetstream.api.catalog.StreamChanges;
 import io.penstock.jetstream.api.consumer.ConsumerTiers;
+import io.penstock.jetstream.api.request.AccountPolicy;
+import io.penstock.jetstream.api.request.AuditEvents;
+import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.request.Views;
 import io.penstock.jetstream.backup.RestoreTarget;
@@ -21,8 +19,10 @@ import io.penstock.jetstream.backup.Snapshots;
 import io.penstock.jetstream.config.ConsumerConfigRules;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.host.ApiCall;
-import io.penstock.jetstream.host.ClusterApi;
+import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.state.Headers;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
@@ -47,23 +47,22 @@ public final class BackupRequests {
             @JsonProperty("state") JsonNode state) {}
 
     private final JetStreamOptions options;
-    private final StreamChanges changes;
+
     private final Snapshots snapshots;
     private final Restores restores;
 
-    public BackupRequests(JetStreamOptions options, StreamChanges changes) {
+    public BackupRequests(JetStreamOptions options, Sessions sessions) {
         this.options = options;
-        this.changes = changes;
-        Sessions sessions = new Sessions();
+
         snapshots = new Snapshots(sessions);
         restores = new Restores(sessions);
     }
 
     public void snapshot(ApiCall call, String name) throws InvalidJsonException {
-        if (JsApi.isBlank(call.body())) {
+        if (Calls.isBlank(call.body())) {
             throw JsError.BAD_REQUEST.raise();
         }
-        StreamLeader stream = JsApi.stream(call, name);
+        StreamLeader stream = Calls.stream(call, name);
         SnapshotRequest request = JetStreamJson.read(call.body(), SnapshotRequest.class, options.strict());
         String route = request.deliverSubject() == null ? "" : Subjects.fromUtf8(request.deliverSubject());
         boolean reserved = route.startsWith("$JS.") || route.startsWith("$SYS.");
@@ -71,7 +70,7 @@ public final class BackupRequests {
             throw JsError.SNAPSHOT_DELIVER_SUBJECT_INVALID.raise();
         }
         snapshots.begin(
-                call,
+                call.origin(),
                 stream,
                 request,
                 (frozen, consumers) -> Views.state(frozen.state(), consumers, null, null),
@@ -84,7 +83,7 @@ public final class BackupRequests {
     }
 
     public void restore(ApiCall call, String name) throws InvalidJsonException {
-        if (JsApi.isBlank(call.body())) {
+        if (Calls.isBlank(call.body())) {
             throw JsError.BAD_REQUEST.raise();
         }
         Restore request = JetStreamJson.read(call.body(), Restore.class, options.strict());
@@ -95,17 +94,21 @@ public final class BackupRequests {
         if (!given.name().equals(name)) {
             throw JsError.STREAM_MISMATCH.raise();
         }
-        given = AccountPolicy.create(call.account(), null, given);
-        ClusterApi cluster = call.account().host().clusterApi();
-        RestoreTarget target = cluster == null
-                ? new RestoredAlone(options, changes, call.account(), given)
-                : cluster.restore(call, given);
+        GroupHosts hosts = call.account().host().hosts();
+        RestoreTarget target = hosts.catalog().restore(call, AccountPolicy.create(call.account(), null, given));
+        HostedGroup solo = hosts.groups().solo().choose(call.account().name(), name);
         restores.begin(
-                call,
+                new Restores.Request(call.account().context(), solo.context(), call.body(), call.origin()),
                 target,
                 terms(call.account(), target.config()),
                 subject -> Responder.ok(call, RESTORE, JetStreamJson.object().put("deliver_subject", subject)),
-                (last, info, error) -> restored(last, name, info, error));
+                (subject, reply, info, error) -> restored(lastChunk(call, subject, reply), name, info, error));
+    }
+
+    /** The last chunk of an archive as a request, which the outcome answers. */
+    private static ApiCall lastChunk(ApiCall call, String subject, String reply) {
+        long now = call.account().host().loop().steady();
+        return new ApiCall(call.account(), subject, reply, Headers.NONE, Headers.NONE, call.origin(), now);
     }
 
     private static void restored(ApiCall call, String name, ObjectNode info, ApiError error) {
@@ -118,7 +121,7 @@ public final class BackupRequests {
     }
 
     private Restores.Terms terms(HostedAccount account, StreamConfig config) {
-        JetStreamLimits limits = Resources.limits(account, config.numReplicas());
+        JetStreamLimits limits = Resources.limits(account.context(), config.numReplicas());
         long most = config.storage() == StorageType.MEMORY ? limits.memoryBytes() : limits.storageBytes();
         ConsumerConfigRules rules = new ConsumerConfigRules(options, limits, config, false);
         return new Restores.Terms(

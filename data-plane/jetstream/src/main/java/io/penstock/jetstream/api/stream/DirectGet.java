@@ -1,10 +1,10 @@
 package io.penstock.jetstream.api.stream;
 
 import io.penstock.consensus.RaftGroup;
-import io.penstock.jetstream.api.JsApi;
+import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.host.ApiCall;
-import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.state.Headers;
 import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.StreamMachine;
@@ -39,7 +39,7 @@ public final class DirectGet {
         if (call.reply() == null || tokens.length < 5 || !tokens[3].equals("GET")) {
             return;
         }
-        HostedGroup engine = call.account().engineOf(Subjects.toUtf8(tokens[4]));
+        GroupContext engine = call.account().streams().groupOf(Subjects.toUtf8(tokens[4]));
         if (engine == null) {
             answer(call, tokens);
             return;
@@ -58,9 +58,9 @@ public final class DirectGet {
      * Whether what this group has acknowledged is all there is of the stream. Not once it is fenced for a move: the next
      * group may be taking writes already.
      */
-    private static boolean owns(HostedGroup engine, ApiCall call, String[] tokens) {
+    private static boolean owns(GroupContext engine, ApiCall call, String[] tokens) {
         String name = Subjects.toUtf8(tokens[4]);
-        return engine.equals(call.account().engineOf(name))
+        return engine.equals(call.account().streams().groupOf(name))
                 && call.account().machine(name).phase() == Phase.SERVING;
     }
 
@@ -79,7 +79,7 @@ public final class DirectGet {
             status(call, "503", "Nats-Subject: " + Subjects.toUtf8(call.subject()) + "\r\n");
             return;
         }
-        if (JsApi.levelTooHigh(call)) {
+        if (Calls.levelTooHigh(call)) {
             status(call, "412 Required Api Level", "");
             return;
         }

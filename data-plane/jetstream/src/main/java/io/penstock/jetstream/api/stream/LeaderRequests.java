@@ -3,15 +3,14 @@ package io.penstock.jetstream.api.stream;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.Replica;
-import io.penstock.jetstream.api.JsApi;
 import io.penstock.jetstream.api.consumer.ConsumerRequests;
+import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.ClusterViews;
 import io.penstock.jetstream.api.request.RequestBodies;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.config.JetStreamOptions;
-import io.penstock.jetstream.group.StepDowns;
+import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.host.ApiCall;
-import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JsError;
@@ -34,22 +33,22 @@ public final class LeaderRequests {
     }
 
     public void stream(ApiCall call, String name) throws InvalidJsonException {
-        stepDown(call, JsApi.stream(call, name), "stream_leader_stepdown_response");
+        stepDown(call, Calls.stream(call, name), "stream_leader_stepdown_response");
     }
 
     public void consumer(ApiCall call, String stream, String name) throws InvalidJsonException {
-        StreamLeader owner = JsApi.stream(call, stream);
+        StreamLeader owner = Calls.stream(call, stream);
         ConsumerRequests.consumer(owner, name);
         stepDown(call, owner, "consumer_leader_stepdown_response");
     }
 
     /** A consumer lies where its stream does, so it cannot leave a node alone. */
     public void consumerPeer(ApiCall call, String stream, String name) throws InvalidJsonException {
-        StreamLeader owner = JsApi.stream(call, stream);
+        StreamLeader owner = Calls.stream(call, stream);
         ConsumerRequests.consumer(owner, name);
         RequestBodies.Peer asked = RequestBodies.peer(call, options.strict());
-        HostedGroup engine = owner.engine();
-        if (!engine.host().clustered()) {
+        GroupContext engine = owner.group();
+        if (!engine.clustered()) {
             throw JsError.CLUSTER_REQUIRED.raise();
         }
         List<String> nodes = engine.log() instanceof RaftGroup group
@@ -63,9 +62,9 @@ public final class LeaderRequests {
     }
 
     private void stepDown(ApiCall call, StreamLeader stream, String type) throws InvalidJsonException {
-        StepDown request = JsApi.optional(call, StepDown.class, options.strict());
-        HostedGroup engine = stream.engine();
-        if (!engine.host().clustered()) {
+        StepDown request = Calls.optional(call, StepDown.class, options.strict());
+        GroupContext engine = stream.group();
+        if (!engine.clustered()) {
             throw JsError.CLUSTER_REQUIRED.raise();
         }
         if (!engine.replicated() || !(engine.log() instanceof RaftGroup group)) {
@@ -74,7 +73,7 @@ public final class LeaderRequests {
             return;
         }
         stepDowns
-                .ask(engine, group, preferred(request.placement(), engine, group))
+                .ask(call.account().host().group(engine.name()), group, preferred(request.placement(), engine, group))
                 .whenComplete((done, failure) -> {
                     if (failure == null) {
                         Responder.success(call, type);
@@ -86,7 +85,7 @@ public final class LeaderRequests {
     }
 
     /** Who is to lead; empty when it does not matter. */
-    private String preferred(Placement placement, HostedGroup engine, RaftGroup group) {
+    private String preferred(Placement placement, GroupContext engine, RaftGroup group) {
         if (placement == null) {
             return "";
         }
@@ -109,7 +108,7 @@ public final class LeaderRequests {
                 .filter(r -> r.voter() && !r.leader() && !r.offline() && r.current() && !elsewhere)
                 .map(Replica::node)
                 .filter(n -> preferred.isEmpty() || n.equals(preferred))
-                .filter(n -> tagged(engine.host().assignments().tags(n), placement.tags()))
+                .filter(n -> tagged(engine.assignments().tags(n), placement.tags()))
                 .findFirst()
                 .orElseThrow(() -> JsError.CLUSTER_NO_PEERS.raise(
                         preferred.isEmpty()

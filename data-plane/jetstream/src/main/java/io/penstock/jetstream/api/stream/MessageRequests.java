@@ -1,7 +1,8 @@
 package io.penstock.jetstream.api.stream;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.jetstream.api.JsApi;
+import io.penstock.jetstream.api.request.Calls;
+import io.penstock.jetstream.api.request.Immediate;
 import io.penstock.jetstream.api.request.Requests;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.config.JetStreamOptions;
@@ -33,14 +34,14 @@ public final class MessageRequests {
     }
 
     public void get(ApiCall call, String name) throws InvalidJsonException {
-        if (JsApi.isEmpty(call.body())) {
+        if (Calls.isEmpty(call.body())) {
             throw JsError.BAD_REQUEST.raise();
         }
         MessageGetRequest request = JetStreamJson.read(call.body(), MessageGetRequest.class, options.strict());
         if (request.batch() > 0 || request.maxBytes() > 0 || !isOne(request)) {
             throw JsError.BAD_REQUEST.raise();
         }
-        StreamLeader stream = JsApi.stream(call, name);
+        StreamLeader stream = Calls.stream(call, name);
         StoredMessage message = find(stream.machine().store(), request);
         if (message == null) {
             throw JsError.NO_MESSAGE_FOUND.raise();
@@ -88,12 +89,12 @@ public final class MessageRequests {
     }
 
     public void delete(ApiCall call, String name) throws InvalidJsonException {
-        if (JsApi.isEmpty(call.body())) {
+        if (Calls.isEmpty(call.body())) {
             throw JsError.BAD_REQUEST.raise();
         }
         Requests.MessageDelete request =
                 JetStreamJson.read(call.body(), Requests.MessageDelete.class, options.strict());
-        StreamLeader stream = JsApi.stream(call, name);
+        StreamLeader stream = Calls.stream(call, name);
         if (stream.machine().config().sealed()) {
             throw JsError.STREAM_SEALED.raise();
         }

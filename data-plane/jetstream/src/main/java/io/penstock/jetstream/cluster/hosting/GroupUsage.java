@@ -41,10 +41,10 @@ public final class GroupUsage {
     /** What is in the groups led here. */
     public Map<String, NodeStatus.Contents> measure() {
         Map<String, NodeStatus.Contents> groups = new TreeMap<>();
-        for (HostedGroup engine : host.engines()) {
+        for (HostedGroup engine : host.groups()) {
             if (engine.leading()) {
                 String name = engine.replicated()
-                        ? engine.group()
+                        ? engine.name()
                         : GroupPlacer.solo(host.options().serverName());
                 groups.put(name, new NodeStatus.Contents(usage(engine), HaAssets.consumers(engine)));
             }
@@ -54,7 +54,7 @@ public final class GroupUsage {
 
     private static Map<String, Map<Integer, NodeStatus.Usage>> usage(HostedGroup engine) {
         Map<String, Map<Integer, NodeStatus.Usage>> all = new TreeMap<>();
-        for (StreamLeader stream : engine.led()) {
+        for (StreamLeader stream : engine.leaders().led()) {
             StreamConfig config = stream.machine().config();
             long bytes = stream.machine().store().state().bytes();
             boolean memory = config.storage() == StorageType.MEMORY;
@@ -101,7 +101,7 @@ public final class GroupUsage {
 
     /** Consumers of a group that count towards {@code max_ha_assets}: as they are here, or else as its leader told. */
     public int haConsumers(String group) {
-        HostedGroup engine = host.engine(group);
+        HostedGroup engine = host.group(group);
         if (engine != null) {
             return HaAssets.consumers(engine);
         }
@@ -141,13 +141,13 @@ public final class GroupUsage {
         return sum;
     }
 
-    /** What an account uses in groups that are not led here, see {@link GroupHost.Elsewhere}. */
+    /** What an account uses in groups that are not led here, see {@link Accounts.Elsewhere}. */
     public Resources.Usage elsewhere(String account, int tier) {
         Resources.Usage sum = Resources.Usage.NONE;
         for (var group : told.entrySet()) {
             Map<Integer, NodeStatus.Usage> used =
                     group.getValue().contents().usage().get(account);
-            if (used == null || host.leads(group.getKey())) {
+            if (used == null || host.hosts().groups().leads(group.getKey())) {
                 continue;
             }
             for (var entry : used.entrySet()) {

@@ -11,7 +11,7 @@ public final class HaAssets {
     /** Those this node has now. */
     public static int carried(GroupHost host) {
         int assets = 0;
-        for (HostedGroup engine : host.engines()) {
+        for (HostedGroup engine : host.groups()) {
             if (engine.replicated()) {
                 assets += engine.streams().all().size() + consumers(engine);
             }

@@ -65,7 +65,7 @@ public final class StatusExchange {
             return null;
         });
         peers.on("status?", (peer, question) -> JetStreamJson.tree(own()));
-        host.elsewhere(usage::elsewhere);
+        host.hosts().accounts().elsewhere(usage::elsewhere);
     }
 
     public void take(String peer, ObjectNode node) {
@@ -134,7 +134,7 @@ public final class StatusExchange {
         long used = 0;
         long usedMemory = 0;
         int streams = 0;
-        for (HostedGroup engine : host.engines()) {
+        for (HostedGroup engine : host.groups()) {
             for (StreamMachine stream : engine.streams().all()) {
                 StreamConfig config = stream.config();
                 long bytes = Math.max(config.maxBytes(), stream.store().state().bytes());
@@ -170,14 +170,14 @@ public final class StatusExchange {
         List<NodeStatus.Led> led = new ArrayList<>();
         for (String name : groups.groups()) {
             RaftGroup log = groups.log(name);
-            HostedGroup engine = host.engine(name);
+            HostedGroup engine = host.group(name);
             if (log.role() != Role.LEADER || engine == null) {
                 continue;
             }
             List<Replica> replicas = log.replicas();
             led.add(new NodeStatus.Led(
                     name,
-                    engine.ledNanos(),
+                    engine.context().ledNanos(),
                     replicas.stream()
                             .filter(r -> r.voter() && r.current() && !r.offline())
                             .map(Replica::node)

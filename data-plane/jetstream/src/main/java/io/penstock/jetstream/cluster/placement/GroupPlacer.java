@@ -4,7 +4,7 @@ import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.cluster.meta.GroupEntry;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
 import io.penstock.jetstream.cluster.meta.MetaRecord;
-import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.group.GroupName;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StorageType;
@@ -43,12 +43,12 @@ public final class GroupPlacer {
 
     /** The group of streams that only one node has. */
     public static String solo(String node) {
-        return GroupHost.SOLO + ":" + node;
+        return GroupName.SOLO + ":" + node;
     }
 
     /** The node of such a group, null for another group. */
     public static String soloNode(String group) {
-        return group.startsWith(GroupHost.SOLO + ":") ? group.substring(GroupHost.SOLO.length() + 1) : null;
+        return group.startsWith(GroupName.SOLO + ":") ? group.substring(GroupName.SOLO.length() + 1) : null;
     }
 
     /**

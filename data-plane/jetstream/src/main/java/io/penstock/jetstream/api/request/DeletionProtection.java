@@ -1,4 +1,4 @@
-package io.penstock.jetstream.api.catalog;
+package io.penstock.jetstream.api.request;
 
 import static io.penstock.jetstream.config.MetadataFlag.DELETION_PROTECTION;
 

@@ -1,13 +1,13 @@
-package io.penstock.jetstream.host;
+package io.penstock.jetstream.stream;
 
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
+import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.StreamEvents;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.Subjects;
 import java.util.ArrayList;
 import java.util.List;
-import org.agrona.collections.Long2ObjectHashMap;
 
 /**
  * A stream that lies on this node of a cluster, led here or not: takes its share of the direct gets. Owned by the loop.
@@ -16,24 +16,17 @@ final class StreamReplica implements StreamEvents {
     /** The queue group in which all replicas of a stream take direct gets. */
     private static final String QUEUE = "_sys_";
 
-    private final HostedGroup engine;
-    private final HostedAccount account;
+    private final GroupContext engine;
+    private final AccountStreams account;
     private final StreamMachine machine;
     private final List<InternalSubscription> subscriptions = new ArrayList<>();
 
-    StreamReplica(HostedGroup engine, HostedAccount account, StreamMachine machine) {
+    StreamReplica(GroupContext engine, AccountStreams account, StreamMachine machine) {
         this.engine = engine;
         this.account = account;
         this.machine = machine;
         account.hold(this);
         watch();
-    }
-
-    /** In a cluster, takes a stream in among those held, unless it is among them or not to be seen. */
-    static void hold(HostedGroup engine, StreamMachine stream, Long2ObjectHashMap<StreamReplica> held) {
-        if (engine.host().clustered() && !HiddenStreams.is(stream) && !held.containsKey(stream.id())) {
-            held.put(stream.id(), new StreamReplica(engine, engine.host().account(stream.account()), stream));
-        }
     }
 
     /** Hears of the stream's changes, while it is not led here. */
@@ -62,15 +55,22 @@ final class StreamReplica implements StreamEvents {
      * cannot answer would fail all gets of this node's clients.
      */
     void configure() {
+        show(readable() && machine.phase() == Phase.SERVING);
         boolean wanted = readable() && machine.config().allowDirect() && account.serving();
         if (!wanted) {
             unsubscribe();
         } else if (subscriptions.isEmpty()) {
             String subject =
                     "$JS.API.DIRECT.GET." + Subjects.fromUtf8(machine.config().name());
-            subscriptions.add(account.client().subscribeQueue(subject, QUEUE, account::request));
-            subscriptions.add(account.client().subscribeQueue(subject + ".>", QUEUE, account::request));
+            subscriptions.add(account.context().client().subscribeQueue(subject, QUEUE, account.requests()::request));
+            subscriptions.add(
+                    account.context().client().subscribeQueue(subject + ".>", QUEUE, account.requests()::request));
         }
+    }
+
+    private void show(boolean readable) {
+        account.directory()
+                .readable(machine.config().name(), this, engine.loopContext().index(), readable);
     }
 
     private void unsubscribe() {
@@ -79,6 +79,7 @@ final class StreamReplica implements StreamEvents {
     }
 
     void close() {
+        show(false);
         unsubscribe();
         machine.listen(StreamEvents.NONE);
         account.drop(this);
@@ -88,7 +89,7 @@ final class StreamReplica implements StreamEvents {
         return machine;
     }
 
-    HostedGroup engine() {
+    GroupContext group() {
         return engine;
     }
 }

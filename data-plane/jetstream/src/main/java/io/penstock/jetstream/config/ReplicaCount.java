@@ -1,4 +1,4 @@
-package io.penstock.jetstream.api;
+package io.penstock.jetstream.config;
 
 import static io.penstock.jetstream.config.MetadataFlag.SINGLE_REPLICA;
 

@@ -1,7 +1,6 @@
-package io.penstock.jetstream.group;
+package io.penstock.jetstream.api.stream;
 
 import io.penstock.consensus.RaftGroup;
-import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedGroup;
 import java.util.HashMap;
 import java.util.Map;
@@ -30,14 +29,15 @@ public final class StepDowns {
             return overtaken();
         }
         CompletableFuture<Void> settled = new CompletableFuture<>();
-        var _ = engine.loop()
+        var _ = engine.context()
+                .loop()
                 .schedule(
-                        Math.max(0, LEAST_TERM_NANOS - engine.ledNanos()),
-                        () -> engine.settle(GroupHost.SETTLINGS, () -> settled.complete(null)));
+                        Math.max(0, LEAST_TERM_NANOS - engine.context().ledNanos()),
+                        () -> engine.leaders().settle(() -> settled.complete(null)));
         return settled.thenCompose(nothing -> term == group.term() ? group.transferLeadership(successor) : overtaken())
                 .whenComplete((done, failure) -> {
                     ending.remove(group.name(), term);
-                    engine.resume();
+                    engine.leaders().resume();
                 });
     }
 

@@ -4,15 +4,19 @@ import io.penstock.jetstream.backup.RestoreTarget;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.List;
 
-/** Requests of the API that concern the cluster rather than one stream. */
-public interface ClusterApi {
+/**
+ * Knows all streams of the accounts, and answers the requests that no stream's leader on this node answers. One
+ * implementation serves a node alone, another a cluster. Called on the control loop.
+ */
+public interface StreamCatalog {
     /**
-     * Deals with a request, when it is of this kind; on the loop.
+     * Deals with a request.
      *
      * @param tokens of the subject, {@code $JS} and {@code API} first
      * @throws InvalidJsonException when the body cannot be read
-     * @return true when it is answered, or will be by this node or another; false when it is up to the stream's leader
+     * @return true when it is answered, or will be by this node or another; false when the general handlers are to try
      */
     boolean handle(ApiCall call, String[] tokens) throws InvalidJsonException;
 
@@ -23,5 +27,10 @@ public interface ClusterApi {
      */
     default RestoreTarget restore(ApiCall call, StreamConfig asked) {
         throw JsError.STREAM_RESTORE.raise("nobody here places streams in the cluster");
+    }
+
+    /** The configurations of an account's streams on all nodes. */
+    default List<StreamConfig> configs(String account) {
+        return List.of();
     }
 }

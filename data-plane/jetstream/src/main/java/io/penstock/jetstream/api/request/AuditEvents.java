@@ -1,9 +1,11 @@
-package io.penstock.jetstream.account;
+package io.penstock.jetstream.api.request;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.jetstream.account.Advisories;
 import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.host.ApiSubjects;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
@@ -41,7 +43,7 @@ public final class AuditEvents {
     public static void answered(ApiCall call, ApiError error) {
         STREAM_ACTIONS.forEach((prefix, action) -> {
             if (call.subject().startsWith(prefix)) {
-                publish(call, action, Subjects.toUtf8(ApiCall.stream(call.subject())), null, error);
+                publish(call, action, Subjects.toUtf8(ApiSubjects.stream(call.subject())), null, error);
             }
         });
     }
@@ -70,7 +72,7 @@ public final class AuditEvents {
         if (client == null || unavailable || call.management()) {
             return;
         }
-        ObjectNode event = Advisories.event(account.host(), TYPE);
+        ObjectNode event = Advisories.event(account.host().context(), TYPE);
         event.put("account", account.name()).put("action", action).put("stream", cut(stream));
         if (consumer != null) {
             event.put("consumer", consumer);
@@ -85,7 +87,7 @@ public final class AuditEvents {
             event.set("error", JetStreamJson.tree(error).put("description", cut(error.description())));
         }
         client.publishSystemEvent(SUBJECT, JetStreamJson.write(event));
-        account.host().touched(client);
+        account.host().context().touched(client);
     }
 
     private static String cut(String text) {

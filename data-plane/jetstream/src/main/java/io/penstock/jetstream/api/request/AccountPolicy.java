@@ -1,7 +1,7 @@
-package io.penstock.jetstream.api.catalog;
+package io.penstock.jetstream.api.request;
 
-import io.penstock.jetstream.api.ReplicaCount;
 import io.penstock.jetstream.config.MetadataFlag;
+import io.penstock.jetstream.config.ReplicaCount;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.protocol.jetstream.StreamConfig;

@@ -1,4 +1,4 @@
-package io.penstock.jetstream.api.stream;
+package io.penstock.jetstream.api.request;
 
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.RecordType;
@@ -14,7 +14,7 @@ public final class Immediate {
         if (stream.machine().isVolatile()) {
             waiter.applied(inMemory.get());
         } else {
-            stream.engine().propose(type, stream.id(), body, waiter);
+            stream.group().propose(type, stream.id(), body, waiter);
         }
     }
 }

@@ -1,0 +1,90 @@
+package io.penstock.jetstream.account;
+
+import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.protocol.jetstream.StorageType;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** What all loops of a node share of one account. Any thread. */
+public final class Account {
+    /**
+     * The account's right to JetStream.
+     *
+     * @param client null while it has none
+     */
+    public record Access(InternalClient client, JetStreamLimits limits) {
+        public static final Access NONE = new Access(null, null);
+    }
+
+    private final String name;
+    private final StreamDirectory directory = new StreamDirectory();
+    private final StorageLedger ledger = new StorageLedger();
+    private final MemoryLedger.Share memory;
+    private final BatchRoom batches;
+    private final AtomicLong apiTotal = new AtomicLong();
+    private final AtomicLong apiErrors = new AtomicLong();
+    private volatile Access access = Access.NONE;
+
+    Account(String name, MemoryLedger.Share memory, BatchRoom batches) {
+        this.name = name;
+        this.memory = memory;
+        this.batches = batches;
+    }
+
+    public String name() {
+        return name;
+    }
+
+    /** The latest; a loop learns of a change by a message and may be behind. */
+    public Access access() {
+        return access;
+    }
+
+    public void access(Access changed) {
+        access = changed;
+    }
+
+    public StreamDirectory directory() {
+        return directory;
+    }
+
+    public StorageLedger ledger() {
+        return ledger;
+    }
+
+    public MemoryLedger.Share memory() {
+        return memory;
+    }
+
+    /** Open batches in streams led here. */
+    public BatchRoom batches() {
+        return batches;
+    }
+
+    /** What the account uses in streams led here. */
+    public Resources.Usage usage() {
+        return new Resources.Usage(
+                ledger.stored(StorageType.MEMORY),
+                ledger.stored(StorageType.FILE),
+                directory.reserved(StorageType.MEMORY),
+                directory.reserved(StorageType.FILE),
+                directory.size(),
+                ledger.consumers());
+    }
+
+    /** Counts a request of the API. */
+    public void countApi(boolean failed) {
+        apiTotal.incrementAndGet();
+        if (failed) {
+            apiErrors.incrementAndGet();
+        }
+    }
+
+    public long apiTotal() {
+        return apiTotal.get();
+    }
+
+    public long apiErrors() {
+        return apiErrors.get();
+    }
+}

@@ -1,0 +1,122 @@
+package io.penstock.jetstream.account;
+
+import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.broker.internal.Restriction;
+import io.penstock.jetstream.loop.LoopContext;
+import io.penstock.protocol.jetstream.ApiError;
+import java.util.function.BooleanSupplier;
+
+/** An account on one loop: its limits as that loop knows them, its way to clients, and its quotas. Owned by the loop. */
+public final class AccountContext {
+    private final Account shared;
+    private final Accounts node;
+    private final LoopContext loop;
+    private final AccountQuotas quotas;
+    private InternalClient client;
+    private JetStreamLimits limits;
+    private Restriction restriction = Restriction.NONE;
+
+    public AccountContext(Accounts node, String name, LoopContext loop, Census census) {
+        this.shared = node.get(name);
+        this.node = node;
+        this.loop = loop;
+        this.quotas = new AccountQuotas(
+                loop, () -> limits, (key, reclaim, result) -> census.count(name, loop, key, reclaim, result));
+    }
+
+    /** Takes over a change of the account's rights. A client that is there already stays. */
+    public void access(Account.Access access) {
+        limits = access.limits();
+        if (access.client() == null) {
+            client = null;
+            return;
+        }
+        client = client == null ? access.client() : client;
+        restriction = limits.restriction();
+        quotas.limitsChanged();
+    }
+
+    /** Publishes at the end of the turn. */
+    public boolean send(String subject, String reply, byte[] headers, byte[] payload) {
+        if (client == null) {
+            return false;
+        }
+        loop.touched(client);
+        return client.publish(subject, reply, headers, payload);
+    }
+
+    /** Hands a stream's message to the subscribers of {@code route} at the end of the turn. */
+    public boolean deliver(String route, String subject, String reply, byte[] headers, byte[] payload) {
+        if (client == null) {
+            return false;
+        }
+        loop.touched(client);
+        return client.deliver(route, subject, reply, headers, payload);
+    }
+
+    public boolean hasInterest(String subject) {
+        return client != null && client.hasInterest(subject);
+    }
+
+    public Advisories advisories() {
+        return new Advisories(loop, client);
+    }
+
+    /** Calls {@code step} once a turn until it answers false; see {@link FairScheduler}. A step takes about 1 ms. */
+    public void inSlices(BooleanSupplier step) {
+        loop.scheduler().add(name(), step);
+    }
+
+    /** Why the account may not take so much more of the node's memory; null when it may. */
+    public ApiError memoryRefusal(long bytes) {
+        return isMetering() ? null : shared.memory().refusal(bytes);
+    }
+
+    /** Whether it holds the usage stream, which is stored and reserved even beyond the server's limit. */
+    public boolean isMetering() {
+        return name().equals(loop.options().meteringAccount());
+    }
+
+    /** What the operator forbids the account. */
+    public Restriction restriction() {
+        return restriction;
+    }
+
+    /** Whether the account's consumers stand still. */
+    public boolean suspended() {
+        return restriction.stopsAll();
+    }
+
+    public String name() {
+        return shared.name();
+    }
+
+    /** Null while the account is not enabled. */
+    public InternalClient client() {
+        return client;
+    }
+
+    /** Null while the account is not enabled. */
+    public JetStreamLimits limits() {
+        return limits;
+    }
+
+    public AccountQuotas quotas() {
+        return quotas;
+    }
+
+    /** What all loops share of the account. */
+    public Account shared() {
+        return shared;
+    }
+
+    /** All accounts of the node. */
+    public Accounts node() {
+        return node;
+    }
+
+    public LoopContext loopContext() {
+        return loop;
+    }
+}

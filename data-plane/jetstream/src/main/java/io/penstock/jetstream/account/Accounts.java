@@ -1,0 +1,82 @@
+package io.penstock.jetstream.account;
+
+import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.protocol.jetstream.StorageType;
+import java.util.Collection;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** The accounts of a node, and what they use of it together. Any thread. */
+public final class Accounts {
+    /** What accounts use in groups that are not led here. Any thread. */
+    public interface Elsewhere {
+        /** @param tier only streams with as many replicas, each once; 0 for all streams, each replica */
+        Resources.Usage of(String account, int tier);
+    }
+
+    private final JetStreamOptions options;
+    private final ConcurrentSkipListMap<String, Account> accounts = new ConcurrentSkipListMap<>();
+    private final MemoryLedger memory;
+    private final BatchRoom batches;
+    private final AtomicLong inMemory = new AtomicLong();
+    private final AtomicLong inFiles = new AtomicLong();
+    private volatile Elsewhere elsewhere = (account, tier) -> Resources.Usage.NONE;
+
+    public Accounts(JetStreamOptions options) {
+        this.options = options;
+        this.memory = new MemoryLedger(options.memoryBudget());
+        this.batches = new BatchRoom(null, options.batches().maxTotalBytes());
+    }
+
+    /** The account of this name, made when it is not there yet. */
+    public Account get(String name) {
+        return accounts.computeIfAbsent(
+                name,
+                absent -> new Account(
+                        name,
+                        memory.share(name),
+                        new BatchRoom(batches, options.batches().maxAccountBytes())));
+    }
+
+    /** By name. */
+    public Collection<Account> all() {
+        return accounts.values();
+    }
+
+    public MemoryLedger memory() {
+        return memory;
+    }
+
+    /** Open batches of all accounts, in streams led here. */
+    public BatchRoom batches() {
+        return batches;
+    }
+
+    /** Bytes of all replicas on this node, in memory or in files. */
+    public long storedBytes(boolean volatileStreams) {
+        return (volatileStreams ? inMemory : inFiles).get();
+    }
+
+    /** Adds to {@link #storedBytes}. */
+    public void stored(boolean volatileStream, long bytes) {
+        (volatileStream ? inMemory : inFiles).addAndGet(bytes);
+    }
+
+    /** The sum of {@code max_bytes} of streams led here. An account that is deleted or without JetStream reserves nothing. */
+    public long reserved(StorageType type) {
+        long sum = 0;
+        for (Account account : accounts.values()) {
+            sum += account.access().client() == null ? 0 : account.directory().reserved(type);
+        }
+        return sum;
+    }
+
+    public Elsewhere elsewhere() {
+        return elsewhere;
+    }
+
+    /** Sets what accounts use on other nodes, to be counted towards their limits. */
+    public void elsewhere(Elsewhere usage) {
+        elsewhere = usage;
+    }
+}

@@ -1,0 +1,255 @@
+package io.penstock.jetstream.api.catalog;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.jetstream.account.AccountQuotas;
+import io.penstock.jetstream.account.StreamDirectory;
+import io.penstock.jetstream.api.request.AccountPolicy;
+import io.penstock.jetstream.api.request.Calls;
+import io.penstock.jetstream.api.request.DeletionProtection;
+import io.penstock.jetstream.api.request.DryRun;
+import io.penstock.jetstream.api.request.RequestBodies;
+import io.penstock.jetstream.api.request.Responder;
+import io.penstock.jetstream.api.request.Views;
+import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.jetstream.group.Waiter;
+import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.host.GroupHosts;
+import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.state.ByteWriter;
+import io.penstock.jetstream.state.RecordType;
+import io.penstock.jetstream.state.StreamSet;
+import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.InvalidJsonException;
+import io.penstock.protocol.jetstream.JetStreamJson;
+import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.JsException;
+import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Creates, changes and deletes streams on a node alone. The control loop checks a change against the account's other streams;
+ * the loop of the stream's solo log proposes it and answers.
+ */
+final class StandaloneChanges {
+    private static final String CREATE = "stream_create_response";
+    private static final String UPDATE = "stream_update_response";
+    private static final String DELETE = "stream_delete_response";
+
+    private final GroupHosts hosts;
+    private final JetStreamOptions options;
+    private final StandaloneLimits limits;
+    private final ChangeQueue queue;
+
+    StandaloneChanges(GroupHosts hosts, StandaloneLimits limits, ChangeQueue queue) {
+        this.hosts = hosts;
+        this.options = hosts.control().options();
+        this.limits = limits;
+        this.queue = queue;
+    }
+
+    void create(ApiCall call, String name) throws InvalidJsonException {
+        RequestBodies.StreamRequest request = RequestBodies.stream(call, name, options.strict());
+        HostedAccount account = call.account();
+        if (request.config().sealed()) {
+            throw JsError.STREAM_INVALID_CONFIG.raise("stream configuration for create can not be sealed");
+        }
+        begin(call, CREATE, change -> {
+            StreamDirectory.Entry existing =
+                    account.context().shared().directory().get(name);
+            StreamConfig wanted =
+                    AccountPolicy.create(account, existing == null ? null : existing.config(), request.config());
+            StreamConfig config =
+                    limits.rules(account, wanted, request.pedantic()).check(wanted);
+            if (config.numReplicas() > 1) {
+                throw JsError.STREAM_REPLICAS_NOT_SUPPORTED.raise();
+            }
+            if (existing == null) {
+                createNew(change, config);
+            } else if (existing.config().equals(config)) {
+                change.on(hosts.byIndex(existing.loop()), moved -> {
+                    created(moved, name);
+                    change.end();
+                });
+            } else {
+                throw JsError.STREAM_NAME_EXIST.raise();
+            }
+        });
+    }
+
+    private void createNew(Change change, StreamConfig config) {
+        HostedAccount account = change.call.account();
+        String name = config.name();
+        StandaloneLimits.checkOverlap(account, name, config);
+        limits.checkLimits(account, config, null);
+        ApiError noMemory = account.context().memoryRefusal(0);
+        if (noMemory != null) {
+            throw new JsException(noMemory);
+        }
+        byte[] body = new ByteWriter(512)
+                .text(account.name())
+                .block(JetStreamJson.write(config))
+                .toBytes();
+        change.withRoom(null, config, () -> {
+            HostedGroup solo = hosts.groups().solo().choose(account.name(), name);
+            change.on(
+                    hosts.of(solo),
+                    moved -> solo.context().propose(RecordType.STREAM_CREATE, 0, body, change.outcome(moved, () -> {
+                        created(moved, name);
+                        moved.account().advisories().stream("CREATED", name, "create");
+                    })));
+        });
+    }
+
+    private static void created(ApiCall call, String name) {
+        ObjectNode fields = JetStreamJson.tree(Views.stream(Calls.stream(call, name), true, false, null, null));
+        Responder.ok(call, CREATE, fields.put("did_create", true));
+    }
+
+    void update(ApiCall call, String name) throws InvalidJsonException {
+        RequestBodies.StreamRequest request = RequestBodies.update(call, name, options.strict());
+        HostedAccount account = call.account();
+        begin(
+                call,
+                UPDATE,
+                change -> change.on(hostOf(call, name), moved -> {
+                    StreamLeader stream = Calls.stream(moved, name);
+                    StreamConfig before = stream.machine().config();
+                    StreamConfig wanted = AccountPolicy.update(moved, before, request.config());
+                    StreamConfig config = limits.rules(moved.account(), wanted, request.pedantic())
+                            .checkUpdate(before, wanted);
+                    StandaloneLimits.checkOverlap(moved.account(), name, config);
+                    ConsumerLimitChanges.check(stream.machine(), config);
+                    change.on(hosts.control(), back -> {
+                        limits.checkLimits(account, config, before);
+                        change.withRoom(
+                                before,
+                                config,
+                                () -> change.on(
+                                        moved.account().host(), again -> propose(change, again, stream, config)));
+                    });
+                }));
+    }
+
+    private static void propose(Change change, ApiCall call, StreamLeader stream, StreamConfig config) {
+        byte[] body = new ByteWriter(512).block(JetStreamJson.write(config)).toBytes();
+        stream.group().propose(RecordType.STREAM_UPDATE, stream.id(), body, change.outcome(call, () -> {
+            Responder.ok(call, UPDATE, JetStreamJson.tree(Views.stream(stream, true, false, null, null)));
+            call.account().advisories().stream("UPDATED", config.name(), "modify");
+        }));
+    }
+
+    void delete(ApiCall call, String name) {
+        Calls.expectEmpty(call);
+        begin(
+                call,
+                DELETE,
+                change -> change.on(hostOf(call, name), moved -> {
+                    // A stream that stopped may be deleted all the same.
+                    StreamLeader stream = moved.account().stream(name);
+                    if (stream == null) {
+                        throw JsError.STREAM_NOT_FOUND.raise();
+                    }
+                    DeletionProtection.checkDelete(moved, stream.machine().config());
+                    stream.group()
+                            .propose(RecordType.STREAM_DELETE, stream.id(), new byte[0], change.outcome(moved, () -> {
+                                Responder.success(moved, DELETE);
+                                moved.account().advisories().stream("DELETED", name, "delete");
+                            }));
+                }));
+    }
+
+    private GroupHost hostOf(ApiCall call, String name) {
+        StreamDirectory.Entry entry =
+                call.account().context().shared().directory().get(name);
+        if (entry == null) {
+            throw JsError.STREAM_NOT_FOUND.raise();
+        }
+        return hosts.byIndex(entry.loop());
+    }
+
+    private void begin(ApiCall call, String type, Consumer<Change> first) {
+        Change change = new Change(call, type);
+        queue.add(call.account(), () -> change.step(call, same -> first.accept(change)));
+    }
+
+    /** One change under way. Its steps run one after the other, on any loop; a step that throws ends it with an error. */
+    private final class Change {
+        private final ApiCall call;
+        private final String type;
+
+        /** Owned by the control loop. */
+        private final List<Runnable> releases = new ArrayList<>(2);
+
+        Change(ApiCall call, String type) {
+            this.call = call;
+            this.type = type;
+        }
+
+        void on(GroupHost host, Consumer<ApiCall> step) {
+            call.continueOn(host, moved -> step(moved, step));
+        }
+
+        void step(ApiCall at, Consumer<ApiCall> step) {
+            try {
+                step.accept(at);
+            } catch (RuntimeException e) {
+                end();
+                Responder.failed(at, type, e);
+            }
+        }
+
+        /** Goes on once the account's pooled limits have room, unless it is a dry run. On the control loop. */
+        void withRoom(StreamConfig before, StreamConfig config, Runnable next) {
+            releases.add(limits.promise(config, before));
+            Consumer<AccountQuotas.Hold> granted = hold -> {
+                releases.add(hold::release);
+                if (DryRun.answered(call, type, config)) {
+                    end();
+                } else {
+                    next.run();
+                }
+            };
+            Consumer<ApiError> refused = error -> {
+                end();
+                Responder.error(call, type, error);
+            };
+            if (before == null) {
+                call.account().quotas().addStream(config, 0, 0, granted, refused);
+            } else {
+                call.account().quotas().changeStream(before, config, granted, refused);
+            }
+        }
+
+        Waiter outcome(ApiCall at, Runnable success) {
+            return new Waiter() {
+                @Override
+                public void applied(Object result) {
+                    end();
+                    if (result instanceof StreamSet.Refused refused) {
+                        Responder.refused(at, type, refused);
+                    } else {
+                        success.run();
+                    }
+                }
+
+                @Override
+                public void unknown(Throwable cause) {
+                    end();
+                }
+            };
+        }
+
+        /** Lets the account's next request go on. Any loop. */
+        void end() {
+            hosts.control().execute(() -> {
+                releases.forEach(Runnable::run);
+                queue.done(call.account());
+            });
+        }
+    }
+}

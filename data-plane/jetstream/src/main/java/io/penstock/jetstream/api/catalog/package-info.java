@@ -1,0 +1,2 @@
+/** Creates, changes, deletes and lists streams on a node outside a cluster. */
+package io.penstock.jetstream.api.catalog;

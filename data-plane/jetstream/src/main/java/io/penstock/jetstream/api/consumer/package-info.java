@@ -1,0 +1,2 @@
+/** Requests about consumers. */
+package io.penstock.jetstream.api.consumer;

@@ -1,0 +1,104 @@
+package io.penstock.jetstream.api.request;
+
+import io.penstock.broker.ServerIdentity;
+import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.state.Headers;
+import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.jetstream.InvalidJsonException;
+import io.penstock.protocol.jetstream.JetStreamJson;
+import io.penstock.protocol.jetstream.JsError;
+import java.io.Serial;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+
+/** What the handlers of all requests need: the stream that a request names, its body, and its API level. */
+public final class Calls {
+    private static final Pattern EMPTY_OBJECT = Pattern.compile("[ \\t\\r\\n]*+\\{[ \\t\\r\\n]*+}[ \\t\\r\\n]*+");
+
+    /** The stream is not led on this loop, or its leader may be deposed. The request is not answered now. */
+    public static final class NotAnsweredHere extends RuntimeException {
+        @Serial
+        private static final long serialVersionUID = 1L;
+
+        private final transient StreamLeader unsure;
+
+        private NotAnsweredHere(StreamLeader unsure) {
+            super(null, null, false, false);
+            this.unsure = unsure;
+        }
+
+        /** Has the request handled again once the leader is sure of its lease. Any other node answers by itself. */
+        public void retry(ApiCall call) {
+            if (unsure != null) {
+                unsure.whenSure(() -> call.account().requests().answer(call));
+            }
+        }
+    }
+
+    private Calls() {}
+
+    /** Whether the request asks for a level of the API above ours. */
+    public static boolean levelTooHigh(ApiCall call) {
+        long level = Headers.requiredLevel(Headers.value(call.headers(), "Nats-Required-Api-Level"));
+        return level < 0 || level > ServerIdentity.API_LEVEL;
+    }
+
+    /** The stream of this name; an error when there is none. */
+    public static StreamLeader stream(ApiCall call, String name) {
+        StreamLeader stream = call.account().stream(name);
+        boolean clustered = call.account().host().clustered();
+        if (stream == null && !clustered) {
+            throw JsError.STREAM_NOT_FOUND.raise();
+        }
+        if (stream == null || (clustered && stream.since() > call.heard())) {
+            throw new NotAnsweredHere(null);
+        }
+        if (!stream.group().sure()) {
+            throw new NotAnsweredHere(stream);
+        }
+        if (stream.machine().failure() != null) {
+            throw JsError.STREAM_OFFLINE_REASON.raise(stream.machine().failure());
+        }
+        return stream;
+    }
+
+    /** Reads a body that may be left out: nothing, and what is no JSON object or array, reads as an empty object. */
+    public static <T> T optional(ApiCall call, Class<T> type, boolean strict) throws InvalidJsonException {
+        byte[] body = isObject(call.body()) ? call.body() : new byte[] {'{', '}'};
+        return JetStreamJson.read(body, type, strict);
+    }
+
+    /** Whether the body has something in it. */
+    public static boolean isBlank(byte[] body) {
+        for (byte b : body) {
+            if (b != ' ' && b != '\t' && b != '\r' && b != '\n') {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean isObject(byte[] body) {
+        for (byte b : body) {
+            if (b != ' ' && b != '\t' && b != '\r' && b != '\n') {
+                return b == '{' || b == '[';
+            }
+        }
+        return false;
+    }
+
+    /** Whether the body is nothing or an object without fields. */
+    public static boolean isEmpty(byte[] body) {
+        return body.length == 0
+                || EMPTY_OBJECT
+                        .matcher(new String(body, StandardCharsets.ISO_8859_1))
+                        .matches();
+    }
+
+    /** Sees to it that a request without a body has none. */
+    public static void expectEmpty(ApiCall call) {
+        if (!isEmpty(call.body())) {
+            throw JsError.NOT_EMPTY_REQUEST.raise();
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.penstock.jetstream.api.request;
+
+import java.util.Locale;
+
+/** The types of the API's answers. Pure. */
+public final class ResponseTypes {
+    private ResponseTypes() {}
+
+    /** The type an answer to this subject carries. */
+    public static String of(String[] tokens) {
+        String area = tokens[2];
+        String verb = tokens.length > 3 ? tokens[3] : "";
+        boolean message = verb.equals("MSG") && tokens.length > 4;
+        return switch (area) {
+            case "INFO" -> "account_info_response";
+            case "STREAM" ->
+                switch (verb) {
+                    case "MSG" ->
+                        message && tokens[4].equals("DELETE")
+                                ? "stream_msg_delete_response"
+                                : "stream_msg_get_response";
+                    case "CREATE", "UPDATE", "NAMES", "LIST", "INFO", "DELETE", "PURGE", "SNAPSHOT", "RESTORE" ->
+                        "stream_" + verb.toLowerCase(Locale.ROOT) + "_response";
+                    case "PEER" -> peerType("stream", tokens);
+                    case "LEADER" -> "stream_leader_stepdown_response";
+                    case "CANCEL_MOVE" -> "stream_cancel_move_response";
+                    default -> "system_response";
+                };
+            case "CONSUMER" ->
+                switch (verb) {
+                    case "CREATE", "DURABLE" -> "consumer_create_response";
+                    case "NAMES", "LIST", "INFO", "DELETE", "PAUSE", "RESET", "UNPIN" ->
+                        "consumer_" + verb.toLowerCase(Locale.ROOT) + "_response";
+                    case "LEADER" -> "consumer_leader_stepdown_response";
+                    case "PEER" -> peerType("consumer", tokens);
+                    default -> "system_response";
+                };
+            default -> "system_response";
+        };
+    }
+
+    private static String peerType(String of, String[] tokens) {
+        boolean evacuates = tokens.length > 4 && tokens[4].equals("EVACUATE");
+        return of + (evacuates ? "_evacuate_peer_response" : "_remove_peer_response");
+    }
+}

@@ -1,0 +1,2 @@
+/** Requests that the leader of a stream answers. */
+package io.penstock.jetstream.api.stream;

@@ -1,0 +1,2 @@
+/** The leader's side of consumers: delivery and acknowledgements. */
+package io.penstock.jetstream.consumer;

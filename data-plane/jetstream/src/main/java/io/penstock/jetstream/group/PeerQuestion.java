@@ -1,0 +1,93 @@
+package io.penstock.jetstream.group;
+
+import io.penstock.jetstream.state.ByteReader;
+import io.penstock.jetstream.state.ByteWriter;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * A question to the replica of a group on another node, about a stream that moves or is repaired.
+ *
+ * <pre>
+ *   kind | group | generation or stream id | number | file or nothing | more, by kind
+ * </pre>
+ *
+ * @param group its name in the metadata
+ * @param stream the generation of a stream that moves, the id of one that is repaired
+ * @param rest what follows the file
+ */
+public record PeerQuestion(Kind kind, String group, long stream, long number, String file, ByteReader rest) {
+    /** What is asked. */
+    public enum Kind {
+        /** The messages behind the number. */
+        MESSAGES(1, true),
+        /** Fences the stream; the number is the version of the assignment that moves it. Answered once that is committed. */
+        FENCE(2, true),
+        /** The state, beside its messages, of a stream that is fenced. */
+        REST(3, true),
+        /** Makes a checkpoint that contains everything up to the number, and describes the stream in it. */
+        DESCRIBE(4, false),
+        /** A piece of a file that was described, from the number on. */
+        READ(5, false),
+        /** The digests of the streams at the entry of the number. */
+        CHECKED(6, false),
+        /** The stream differs from the other replicas and is to be fetched. */
+        REPAIR(7, false),
+        /** Whether the stream is at work in the group it moved to, and hears what is published. */
+        ARRIVED(8, true),
+        /** Publishes that the leader of the former group heard; they follow the file. */
+        PASS_ON(9, true),
+        /** The ids of the streams that wait for a copy. */
+        WANTED(10, false),
+        /** Which messages of the stream are damaged; the sequences in question follow the file. */
+        DAMAGED(11, false);
+
+        private final int code;
+        private final boolean aboutMove;
+
+        Kind(int code, boolean aboutMove) {
+            this.code = code;
+            this.aboutMove = aboutMove;
+        }
+
+        /** Whether it belongs to a move rather than to a repair. */
+        public boolean aboutMove() {
+            return aboutMove;
+        }
+
+        public byte[] encode(String group, long stream, long number) {
+            return encode(group, stream, number, "");
+        }
+
+        public byte[] encode(String group, long stream, long number, String file) {
+            return new ByteWriter(64)
+                    .u8(code)
+                    .text(group)
+                    .varint(stream)
+                    .varint(number)
+                    .text(file)
+                    .toBytes();
+        }
+
+        private static Kind of(int code) {
+            for (Kind kind : values()) {
+                if (kind.code == code) {
+                    return kind;
+                }
+            }
+            throw new IllegalArgumentException("this node does not know question " + code);
+        }
+    }
+
+    /** @throws IllegalArgumentException when the kind is unknown */
+    public static PeerQuestion decode(byte[] request) {
+        ByteReader in = new ByteReader(request);
+        return new PeerQuestion(
+                Kind.of(in.u8()), in.text(), in.varint(), in.varint(), in.hasMore() ? in.text() : "", in);
+    }
+
+    /** The answer of a node that cannot give one. */
+    public static CompletionStage<byte[]> failed(String why) {
+        return CompletableFuture.failedFuture(new IllegalStateException("this node " + why));
+    }
+}

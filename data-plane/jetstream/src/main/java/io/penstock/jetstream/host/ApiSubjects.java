@@ -1,0 +1,72 @@
+package io.penstock.jetstream.host;
+
+import io.penstock.protocol.Subjects;
+import java.util.List;
+
+/** Reads from the subject of an API request which loop is to answer it. Pure. */
+public final class ApiSubjects {
+    private static final String API = "$JS.API.";
+    private static final String STREAM = API + "STREAM.";
+
+    /** Requests whose stream stands one token later. */
+    private static final List<String> DEEPER = List.of(
+            "STREAM.MSG.",
+            "STREAM.PEER.",
+            "STREAM.LEADER.",
+            "CONSUMER.DURABLE.",
+            "CONSUMER.MSG.",
+            "CONSUMER.LEADER.",
+            "CONSUMER.PEER.");
+
+    /** Requests about streams that the catalog answers. */
+    private static final List<String> CATALOG = List.of(
+            "CREATE.", "UPDATE.", "DELETE.", "RESTORE.", "PEER.", "CANCEL_MOVE.", "CHECK_CREATE.", "CHECK_UPDATE.");
+
+    /** Requests of the catalog whose outcome depends on what was published before. */
+    private static final List<String> AFTER_WRITES = List.of("LIST", "UPDATE.", "DELETE.");
+
+    private ApiSubjects() {}
+
+    /** The token that names a stream, as it stands in the subject; null when there is none. */
+    public static String stream(String subject) {
+        int skip = startsWithAny(subject, API.length(), DEEPER) ? 3 : 2;
+        int from = API.length();
+        for (int i = 0; i < skip; i++) {
+            from = subject.indexOf('.', from) + 1;
+            if (from == 0) {
+                return null;
+            }
+        }
+        int end = subject.indexOf('.', from);
+        return subject.substring(from, end < 0 ? subject.length() : end);
+    }
+
+    /** The name of the stream whose leader answers the request; null when the catalog does. */
+    static String leaderOf(String subject) {
+        boolean ofLeader = subject.startsWith(STREAM)
+                ? !startsWithAny(subject, STREAM.length(), CATALOG)
+                : subject.startsWith("CONSUMER.", API.length()) || subject.startsWith("DIRECT.", API.length());
+        String token = ofLeader ? stream(subject) : null;
+        return token == null ? null : Subjects.toUtf8(token);
+    }
+
+    /** Whether it is a pull or a direct get. */
+    public static boolean asksForMessages(String subject) {
+        return subject.startsWith("DIRECT.", API.length()) || subject.startsWith("CONSUMER.MSG.", API.length());
+    }
+
+    /** Whether the catalog answers it only after the account's earlier publishes are applied. */
+    static boolean followsWrites(String subject) {
+        return subject.equals(API + "INFO")
+                || (subject.startsWith(STREAM) && startsWithAny(subject, STREAM.length(), AFTER_WRITES));
+    }
+
+    private static boolean startsWithAny(String subject, int offset, List<String> prefixes) {
+        for (int i = 0; i < prefixes.size(); i++) {
+            if (subject.startsWith(prefixes.get(i), offset)) {
+                return true;
+            }
+        }
+        return false;
+    }
+}

@@ -1,0 +1,91 @@
+package io.penstock.jetstream.host;
+
+import io.penstock.broker.internal.InboundMessage;
+import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.internal.InternalClient.InternalHandler;
+import io.penstock.broker.internal.InternalClient.InternalSubscription;
+import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.account.Messages;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The subscriptions by which a node hears an account's API requests. Owned by the control loop. */
+final class ApiSubscriptions {
+    private static final String API = "$JS.API.";
+
+    /** The queue group of the nodes of a cluster, for what only one of them is to hear. */
+    private static final String QUEUE = "_sys_";
+
+    /** What every node of a cluster hears: all requests but those for messages, which streams take themselves. */
+    private static final List<String> CLUSTER_REQUESTS = List.of(
+            "INFO",
+            "STREAM.>",
+            "CONSUMER.CREATE.>",
+            "CONSUMER.DURABLE.>",
+            "CONSUMER.NAMES.>",
+            "CONSUMER.LIST.>",
+            "CONSUMER.INFO.>",
+            "CONSUMER.DELETE.>",
+            "CONSUMER.PAUSE.>",
+            "CONSUMER.RESET.>",
+            "CONSUMER.UNPIN.>",
+            "CONSUMER.LEADER.>",
+            "CONSUMER.PEER.>",
+            "META.>",
+            "SERVER.>",
+            "ACCOUNT.>");
+
+    private final AccountContext account;
+    private final RequestIntake intake;
+    private final boolean clustered;
+    private final List<InternalSubscription> subscriptions = new ArrayList<>();
+
+    ApiSubscriptions(AccountContext account, RequestIntake intake) {
+        this.account = account;
+        this.intake = intake;
+        this.clustered = account.loopContext().clustered();
+    }
+
+    void open() {
+        if (!subscriptions.isEmpty()) {
+            return;
+        }
+        InternalClient client = account.client();
+        if (clustered) {
+            CLUSTER_REQUESTS.forEach(pattern -> subscriptions.add(client.subscribe(API + pattern, intake::request)));
+        } else {
+            subscriptions.add(client.subscribe(API + ">", intake::request));
+            subscriptions.add(client.subscribe("$JS.FC.>", intake::flowControl));
+        }
+        String domain = account.loopContext().options().domain();
+        if (!domain.isEmpty()) {
+            String prefix = "$JS." + domain + ".API.";
+            InternalHandler handler = m -> inDomain(client, m, m.subject().substring(prefix.length()));
+            subscriptions.add(
+                    clustered
+                            ? client.subscribeQueue(prefix + ">", QUEUE, handler)
+                            : client.subscribe(prefix + ">", handler));
+        }
+    }
+
+    private void inDomain(InternalClient client, InboundMessage message, String rest) {
+        if (clustered) {
+            // One node hears it; the node that answers hears it without the domain.
+            republish(client, API + rest, message);
+        } else if (rest.startsWith("$KV.") || rest.startsWith("$OBJ.") || rest.startsWith("$O.")) {
+            republish(client, rest, message);
+        } else {
+            intake.request(message, API + rest);
+        }
+    }
+
+    private static void republish(InternalClient client, String subject, InboundMessage message) {
+        client.publish(subject, message.reply(), Messages.headers(message), Messages.payload(message));
+        client.flush();
+    }
+
+    void close() {
+        subscriptions.forEach(InternalSubscription::close);
+        subscriptions.clear();
+    }
+}

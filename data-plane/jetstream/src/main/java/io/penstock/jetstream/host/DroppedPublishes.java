@@ -1,0 +1,47 @@
+package io.penstock.jetstream.host;
+
+import io.penstock.jetstream.account.Interest;
+import io.penstock.jetstream.account.Restrictions;
+import io.penstock.jetstream.state.Headers;
+import io.penstock.jetstream.stream.PubAcks;
+import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** Answers publishes that the broker dropped for a restricted account, if a stream would have answered them. Any thread. */
+public final class DroppedPublishes {
+    /** Answers that may wait for the control loop. Further publishers get only the broker's error. */
+    private static final int MAX_WAITING_ANSWERS = 256;
+
+    private final GroupHosts hosts;
+    private final AtomicInteger waitingAnswers = new AtomicInteger();
+
+    public DroppedPublishes(GroupHosts hosts) {
+        this.hosts = hosts;
+    }
+
+    public void answer(String accountName, String subject, String reply) {
+        if (waitingAnswers.incrementAndGet() > MAX_WAITING_ANSWERS) {
+            waitingAnswers.decrementAndGet();
+            return;
+        }
+        hosts.control().loop().execute(() -> {
+            waitingAnswers.decrementAndGet();
+            HostedAccount account = hosts.control().enabled(accountName);
+            StreamConfig stream = account == null ? null : streamFor(accountName, subject);
+            if (stream != null
+                    && !stream.noAck()
+                    && account.context().restriction().blocksGrowth()) {
+                ApiError error = Restrictions.error(account.context().restriction());
+                account.send(reply, null, Headers.NONE, new PubAcks(stream.name(), "").refused(error));
+            }
+        });
+    }
+
+    private StreamConfig streamFor(String account, String subject) {
+        return hosts.catalog().configs(account).stream()
+                .filter(config -> Interest.covers(config.subjects(), subject))
+                .findFirst()
+                .orElse(null);
+    }
+}

@@ -1,0 +1,112 @@
+package io.penstock.jetstream.host;
+
+import io.penstock.consensus.ReplicatedLog;
+import io.penstock.jetstream.group.GroupName;
+import io.penstock.jetstream.group.PeerQuestion;
+import io.penstock.jetstream.group.PeerRequests;
+import io.penstock.jetstream.move.Exporter;
+import java.util.Collection;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
+
+/** All groups of a node, whichever loop they are on, and the questions that replicas ask each other. Any thread. */
+public final class GroupRegistry implements PeerRequests {
+    /** The way to other nodes. */
+    public interface Transport {
+        CompletionStage<byte[]> ask(String node, byte[] request);
+    }
+
+    private final String self;
+    private final SoloGroups solo;
+    private final ConcurrentSkipListMap<String, HostedGroup> replicated = new ConcurrentSkipListMap<>();
+    private volatile Transport transport = (node, request) -> PeerQuestion.failed("has no way to node " + node);
+
+    GroupRegistry(String self, SoloGroups solo) {
+        this.self = self;
+        this.solo = solo;
+    }
+
+    void add(HostedGroup group) {
+        if (group.replicated()) {
+            replicated.put(group.name(), group);
+        } else {
+            solo.add(group);
+        }
+    }
+
+    void remove(HostedGroup group) {
+        replicated.remove(group.name(), group);
+    }
+
+    public SoloGroups solo() {
+        return solo;
+    }
+
+    /** A replicated group, or null when this node has no replica of it. */
+    public HostedGroup replica(String group) {
+        return replicated.get(group);
+    }
+
+    /** The replicated groups, by name. */
+    public Collection<HostedGroup> replicas() {
+        return replicated.values();
+    }
+
+    /** Whether this node leads the group that has this name in the metadata. */
+    public boolean leads(String group) {
+        HostedGroup replica = replicated.get(group);
+        return replica == null ? group.equals(GroupName.soloOf(self)) && solo.leading() : replica.leading();
+    }
+
+    @Override
+    public ReplicatedLog localLog(String group) {
+        HostedGroup replica = replicated.get(group);
+        return replica == null ? null : replica.log();
+    }
+
+    /** Sets how other nodes are asked. */
+    public void reach(Transport way) {
+        transport = way;
+    }
+
+    @Override
+    public CompletionStage<byte[]> ask(String node, byte[] request) {
+        return node.equals(self) ? answer(request) : transport.ask(node, request);
+    }
+
+    /** Answers a question of this node or another, on the loop of the group that it concerns. */
+    public CompletionStage<byte[]> answer(byte[] request) {
+        PeerQuestion question;
+        try {
+            question = PeerQuestion.decode(request);
+        } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        HostedGroup group = question.group().equals(GroupName.soloOf(self))
+                ? solo.claimant(question.stream())
+                : replicated.get(question.group());
+        if (group == null) {
+            return Exporter.notLed(question);
+        }
+        CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        group.context().loop().execute(() -> answerOnLoop(group, question, answer));
+        return answer;
+    }
+
+    private static void answerOnLoop(HostedGroup group, PeerQuestion question, CompletableFuture<byte[]> answer) {
+        try {
+            CompletionStage<byte[]> stage =
+                    group.context().isStopped() ? Exporter.notLed(question) : group.answer(question);
+            var _ = stage.whenComplete((bytes, failure) -> {
+                if (failure == null) {
+                    answer.complete(bytes);
+                } else {
+                    answer.completeExceptionally(failure);
+                }
+            });
+        } catch (RuntimeException e) {
+            answer.completeExceptionally(e);
+        }
+    }
+}

@@ -1,0 +1,16 @@
+package io.penstock.jetstream.host;
+
+import io.penstock.jetstream.account.Accounts;
+import io.penstock.jetstream.state.StoredBytes;
+import io.penstock.jetstream.state.StreamMachine;
+
+/** Charges what a group's replicas hold to the node and to their accounts. */
+record NodeUsage(Accounts accounts) implements StoredBytes.Sink {
+    @Override
+    public void add(StreamMachine stream, long storedBytes, long heapBytes) {
+        accounts.stored(stream.isVolatile(), storedBytes);
+        if (heapBytes != 0) {
+            accounts.get(stream.account()).memory().charge(heapBytes);
+        }
+    }
+}

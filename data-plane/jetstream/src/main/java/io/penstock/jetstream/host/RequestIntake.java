@@ -1,0 +1,69 @@
+package io.penstock.jetstream.host;
+
+import io.penstock.broker.internal.InboundMessage;
+import io.penstock.jetstream.account.Account;
+import io.penstock.jetstream.account.Messages;
+import io.penstock.jetstream.account.StreamDirectory;
+import io.penstock.jetstream.consumer.ConsumerLeader;
+import io.penstock.jetstream.stream.RequestHandler;
+import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.Subjects;
+
+/** Copies an account's requests on the sender's event loop and queues them for the loop that is to take them. */
+final class RequestIntake implements RequestHandler {
+    private final GroupHosts hosts;
+    private final GroupHost subscriber;
+    private final Account account;
+
+    /** @param subscriber the host whose subscriptions these are; it takes what no loop has a stream for */
+    RequestIntake(GroupHosts hosts, GroupHost subscriber, Account account) {
+        this.hosts = hosts;
+        this.subscriber = subscriber;
+        this.account = account;
+    }
+
+    @Override
+    public void request(InboundMessage message) {
+        request(message, message.subject());
+    }
+
+    /** Pulls and direct gets go straight to the loop of their stream; the others are ordered by the control loop. */
+    void request(InboundMessage message, String subject) {
+        HostedAccount target = hostOf(ApiSubjects.asksForMessages(subject) ? ApiSubjects.leaderOf(subject) : null)
+                .existing(account.name());
+        long heard = subscriber.loop().steady();
+        target.requests()
+                .submit(new ApiCall(
+                        target,
+                        subject,
+                        message.reply(),
+                        Messages.headers(message),
+                        Messages.payload(message),
+                        message.origin(),
+                        heard));
+    }
+
+    @Override
+    public void flowControl(InboundMessage message) {
+        String subject = message.subject();
+        String[] tokens = subject.split("\\.");
+        if (tokens.length < 4) {
+            return;
+        }
+        String name = Subjects.toUtf8(tokens[2]);
+        GroupHost host = hostOf(name);
+        host.loop().execute(() -> {
+            StreamLeader stream = host.account(account.name()).stream(name);
+            ConsumerLeader consumer = stream == null ? null : stream.consumer(Subjects.toUtf8(tokens[3]));
+            if (consumer != null) {
+                consumer.answerFlowControl(subject);
+            }
+        });
+    }
+
+    private GroupHost hostOf(String stream) {
+        int loop =
+                stream == null ? StreamDirectory.NOWHERE : account.directory().loopOf(stream);
+        return loop == StreamDirectory.NOWHERE ? subscriber : hosts.byIndex(loop);
+    }
+}

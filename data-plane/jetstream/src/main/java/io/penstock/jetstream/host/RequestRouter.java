@@ -1,0 +1,159 @@
+package io.penstock.jetstream.host;
+
+import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.account.StreamDirectory;
+import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.jetstream.stream.AccountStreams;
+import io.penstock.jetstream.stream.StreamLeader;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+
+/**
+ * Takes one account's API requests on one loop: answers them there in order, or forwards them to the loop that has their
+ * stream. Accounts take turns because each one drains its queue for a short time only. Owned by the loop, but for {@link
+ * #submit}.
+ */
+public final class RequestRouter {
+    private static final int CALLS_PER_TURN = 64;
+    private static final long TURN_NANOS = 1_000_000L;
+
+    /** Bounds the requests that wait for the log, which all run in the turn that applies its entry. */
+    private static final int MAX_WAITING_COST = 256;
+
+    /** What a request counts for; a pull or a direct get counts one. */
+    private static final int REQUEST_COST = 8;
+
+    private final GroupHosts hosts;
+    private final AccountStreams streams;
+    private final AccountContext account;
+    private final GroupLoop loop;
+    private final Consumer<ApiCall> api;
+    private final ApiQueue queue;
+    private final AtomicBoolean draining = new AtomicBoolean();
+    private int waitingCost;
+    private int pauses;
+
+    /** Publishes that reached the node before this moment have their outcome. */
+    private long writesSettledAt = Long.MIN_VALUE;
+
+    RequestRouter(GroupHosts hosts, AccountStreams streams, Consumer<ApiCall> api) {
+        this.hosts = hosts;
+        this.streams = streams;
+        this.account = streams.context();
+        this.loop = account.loopContext().loop();
+        this.api = api;
+        JetStreamOptions options = account.loopContext().options();
+        this.queue = new ApiQueue(options.requestQueueLimit(), options.infoQueueLimit());
+    }
+
+    /** Queues a request. Any thread. */
+    void submit(ApiCall call) {
+        int dropped = queue.add(call);
+        if (dropped > 0) {
+            loop.execute(() -> account.advisories().limitReached(dropped));
+        }
+        wake();
+    }
+
+    /** Lets the account's further requests wait in their queue until {@link #resume}. Pauses add up. */
+    public void pause() {
+        pauses++;
+    }
+
+    public void resume() {
+        pauses--;
+        wake();
+    }
+
+    /** Requests in the queue. Any thread. */
+    public int waiting() {
+        return queue.size();
+    }
+
+    private void wake() {
+        if (queue.size() > 0 && draining.compareAndSet(false, true)) {
+            loop.execute(this::drain);
+        }
+    }
+
+    private boolean blocked() {
+        return pauses > 0 || waitingCost >= MAX_WAITING_COST;
+    }
+
+    private void drain() {
+        draining.set(false);
+        long start = loop.steady();
+        for (int i = 0; i < CALLS_PER_TURN && !blocked() && loop.steady() - start < TURN_NANOS; i++) {
+            ApiCall call = queue.poll();
+            if (call == null) {
+                return;
+            }
+            route(call);
+        }
+        if (!blocked()) {
+            wake();
+        }
+    }
+
+    private void route(ApiCall call) {
+        String name = ApiSubjects.leaderOf(call.subject());
+        StreamLeader stream = name == null ? null : streams.stream(name);
+        if (stream != null) {
+            afterWrites(stream, call);
+        } else if (ApiSubjects.followsWrites(call.subject()) && call.heard() >= writesSettledAt) {
+            afterAllWrites(call);
+        } else {
+            answer(call);
+        }
+    }
+
+    private void afterWrites(StreamLeader stream, ApiCall call) {
+        int cost = ApiSubjects.asksForMessages(call.subject()) ? 1 : REQUEST_COST;
+        waitingCost += cost;
+        stream.afterPending(() -> {
+            boolean wasBlocked = blocked();
+            waitingCost -= cost;
+            if (wasBlocked) {
+                wake();
+            }
+            answer(call);
+        });
+    }
+
+    private void afterAllWrites(ApiCall call) {
+        long start = loop.steady();
+        pause();
+        hosts.afterPending(
+                account.shared(),
+                ApiSubjects.stream(call.subject()),
+                () -> loop.execute(() -> {
+                    writesSettledAt = start;
+                    resume();
+                    answer(call);
+                }));
+    }
+
+    /** Answers a request now, or forwards it when its stream is on another loop. */
+    public void answer(ApiCall call) {
+        assert loop.inLoop();
+        GroupHost owner = owner(call);
+        if (owner != call.account().host()) {
+            call.continueOn(owner, moved -> moved.account().requests().submit(moved));
+        } else if (account.client() != null) {
+            api.accept(call);
+        }
+    }
+
+    private GroupHost owner(ApiCall call) {
+        String name = ApiSubjects.leaderOf(call.subject());
+        if (name == null) {
+            return hosts.control();
+        }
+        if (streams.stream(name) != null || ApiSubjects.asksForMessages(call.subject())) {
+            return call.account().host();
+        }
+        StreamDirectory.Entry entry = account.shared().directory().get(name);
+        return entry == null ? hosts.control() : hosts.byIndex(entry.loop());
+    }
+}

@@ -1,0 +1,53 @@
+package io.penstock.jetstream.node;
+
+import io.penstock.consensus.GroupLoop;
+import io.penstock.consensus.ThreadedGroupLoop;
+import io.penstock.protocol.metrics.LatencyRecorder;
+import java.time.Clock;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+
+/** The threads of JetStream on a node: the control loop, the group loops, and the pool for work that waits for the disk. */
+public final class NodeLoops implements AutoCloseable {
+    private static final int POOL_THREADS = 4;
+
+    private final List<ThreadedGroupLoop> loops = new ArrayList<>();
+
+    /** Its queue is bounded by those who use it: each account has few tasks under way. */
+    private final ExecutorService pool = Executors.newFixedThreadPool(
+            POOL_THREADS,
+            Thread.ofPlatform().name("jetstream-read-", 1).daemon().factory());
+
+    /** @param groupLoops how many there are beside the control loop */
+    public NodeLoops(int groupLoops, LatencyRecorder turns) {
+        for (int i = 0; i <= groupLoops; i++) {
+            loops.add(new ThreadedGroupLoop(i == 0 ? "jetstream" : "jetstream-" + i, Clock.systemUTC(), turns::record));
+        }
+    }
+
+    /** The control loop first. */
+    public List<? extends GroupLoop> all() {
+        return loops;
+    }
+
+    public Executor pool() {
+        return task -> {
+            try {
+                pool.execute(task);
+            } catch (RejectedExecutionException stopped) {
+                // The node has stopped, and no loop is left to take the result.
+            }
+        };
+    }
+
+    @Override
+    public void close() {
+        // An interrupt would close the file that a task is reading.
+        pool.shutdown();
+        loops.forEach(ThreadedGroupLoop::close);
+    }
+}

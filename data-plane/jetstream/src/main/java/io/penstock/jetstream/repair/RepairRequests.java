@@ -1,0 +1,42 @@
+package io.penstock.jetstream.repair;
+
+import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.group.PeerQuestion;
+import io.penstock.storage.StorageException;
+import io.penstock.storage.store.StoreTransfer.Purpose;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Answers what other replicas of a group ask for a repair. Called on the loop. */
+public final class RepairRequests {
+    private RepairRequests() {}
+
+    public static CompletionStage<byte[]> answer(GroupContext group, Repairs repairs, PeerQuestion question) {
+        return switch (question.kind()) {
+            case DAMAGED -> repairs.losses().answer(question.stream(), question.rest());
+            case CHECKED -> repairs.result(question.number());
+            case WANTED -> CompletableFuture.completedFuture(Succession.answer(repairs.wanted()));
+            case REPAIR -> {
+                repairs.want(question.stream(), Purpose.REPLACE, "differs from the other replicas");
+                yield CompletableFuture.completedFuture(new byte[0]);
+            }
+            case DESCRIBE, READ -> copy(group, repairs.copies(), question);
+            case MESSAGES, FENCE, REST, ARRIVED, PASS_ON ->
+                throw new IllegalArgumentException("no question of a repair");
+        };
+    }
+
+    private static CompletionStage<byte[]> copy(GroupContext group, Copies copies, PeerQuestion question) {
+        if (copies == null || !group.leading() || group.streams().repairing(question.stream())) {
+            return PeerQuestion.failed("has no sound copy to give");
+        }
+        try {
+            return question.kind() == PeerQuestion.Kind.DESCRIBE
+                    ? copies.describe(question.stream(), question.number())
+                    : CompletableFuture.completedFuture(copies.read(question.file(), question.number()));
+        } catch (IOException | StorageException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+}

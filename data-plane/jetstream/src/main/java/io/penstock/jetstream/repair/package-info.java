@@ -1,0 +1,2 @@
+/** Compares the replicas of a group and repairs those that differ or are damaged. */
+package io.penstock.jetstream.repair;

@@ -1,0 +1,63 @@
+package io.penstock.jetstream.stream;
+
+import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.broker.internal.Restriction;
+import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.account.Resources;
+import io.penstock.jetstream.account.Restrictions;
+import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.StorageType;
+import io.penstock.protocol.jetstream.StreamConfig;
+
+/** Holds a publish against the limits of its account and of the node. Called on the leader's loop, before the log. */
+final class PublishLimits {
+    private PublishLimits() {}
+
+    /** Why there is no room for a message that is on its way; null when there is. */
+    static ApiError check(StreamLeader leader, PublishCommand command, int size) {
+        AccountContext account = leader.account();
+        StreamMachine stream = leader.machine();
+        Restriction restriction = account.restriction();
+        if (restriction.blocksGrowth() && !DeleteMarkers.isMarker(stream, command)) {
+            return Restrictions.error(restriction);
+        }
+        if (command.verdict() == StreamQuota.Verdict.REFUSED) {
+            return JsError.ACCOUNT_RESOURCES_EXCEEDED.of();
+        }
+        StreamConfig config = stream.config();
+        JetStreamLimits limits = Resources.limits(account, config.numReplicas());
+        if (limits == null && account.limits() != null && account.limits().pooled()) {
+            // The stream's tier was taken away, and with it its part of the pool.
+            return JsError.NO_LIMITS.of();
+        }
+        boolean granted = command.verdict() == StreamQuota.Verdict.GRANTED;
+        if (limits != null && !granted && exceedsAccount(account, config, limits)) {
+            return JsError.ACCOUNT_RESOURCES_EXCEEDED.of();
+        }
+        return exceedsServer(account, stream, size) ? JsError.INSUFFICIENT_RESOURCES.of() : null;
+    }
+
+    private static boolean exceedsAccount(AccountContext account, StreamConfig config, JetStreamLimits limits) {
+        long most = config.storage() == StorageType.MEMORY ? limits.memoryBytes() : limits.storageBytes();
+        if (most < 0) {
+            return false;
+        }
+        account.loopContext().settle();
+        long waiting = account.shared().ledger().waiting(config.storage()).get() * Resources.times(account, config);
+        return Resources.used(account, config) + waiting > most;
+    }
+
+    /** A memory stream with replicas is memory to its account, and files to the node. */
+    private static boolean exceedsServer(AccountContext account, StreamMachine stream, int size) {
+        JetStreamOptions options = account.loopContext().options();
+        long most = stream.isVolatile() ? options.maxMemory() : options.maxStorage();
+        if (most < 0 || account.isMetering()) {
+            return false;
+        }
+        account.loopContext().settle();
+        return account.node().storedBytes(stream.isVolatile()) + size > most;
+    }
+}

@@ -1,0 +1,12 @@
+package io.penstock.jetstream.stream;
+
+import io.penstock.broker.internal.InboundMessage;
+
+/** Takes requests that reach the subscriptions of a stream. Called on the sender's event loop. */
+public interface RequestHandler {
+    /** A request of the API. */
+    void request(InboundMessage message);
+
+    /** An answer to a push consumer's flow control. */
+    void flowControl(InboundMessage message);
+}

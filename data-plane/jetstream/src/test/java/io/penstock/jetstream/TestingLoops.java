@@ -1,0 +1,90 @@
+package io.penstock.jetstream;
+
+import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.api.JsApi;
+import io.penstock.jetstream.backup.Sessions;
+import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.jetstream.host.GroupHosts;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+
+/**
+ * The loops of one node in virtual time: the control loop, then three group loops. Each has a queue of its own, and a seed
+ * decides which of them runs next, so that tests meet the interleavings that threads would give.
+ */
+final class TestingLoops {
+    static final int GROUP_LOOPS = 3;
+
+    private final GroupLoop base;
+    private final Random random;
+    private final List<Loop> loops = new ArrayList<>();
+
+    /** The loop whose task runs; null in the test's own code. */
+    private Loop running;
+
+    /** @param base runs the tasks and keeps the time */
+    TestingLoops(GroupLoop base, long seed) {
+        this.base = base;
+        this.random = new Random(seed);
+        for (int i = 0; i <= GROUP_LOOPS; i++) {
+            loops.add(new Loop());
+        }
+    }
+
+    List<? extends GroupLoop> all() {
+        return loops;
+    }
+
+    /** Hosts on these loops. Background work runs as a task of its own. */
+    GroupHosts hosts(JetStreamOptions options, long seed, boolean clustered) {
+        Sessions sessions = new Sessions();
+        return new GroupHosts(loops, options, new Random(seed), clustered, base, () -> new JsApi(options, sessions));
+    }
+
+    private void runNext() {
+        List<Loop> ready = loops.stream().filter(loop -> !loop.tasks.isEmpty()).toList();
+        Loop next = ready.get(random.nextInt(ready.size()));
+        next.run(next.tasks.remove());
+    }
+
+    private final class Loop implements GroupLoop {
+        private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+
+        private void run(Runnable task) {
+            running = this;
+            try {
+                task.run();
+            } finally {
+                running = null;
+            }
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            tasks.add(task);
+            base.execute(TestingLoops.this::runNext);
+        }
+
+        @Override
+        public Timer schedule(long delayNanos, Runnable task) {
+            return base.schedule(delayNanos, () -> run(task));
+        }
+
+        @Override
+        public long now() {
+            return base.now();
+        }
+
+        @Override
+        public long steady() {
+            return base.steady();
+        }
+
+        @Override
+        public boolean inLoop() {
+            return running == null || running == this;
+        }
+    }
+}
