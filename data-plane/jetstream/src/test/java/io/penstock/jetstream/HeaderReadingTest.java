@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.jetstream.state.BatchRecord;
-import io.penstock.jetstream.state.ByteWriter;
 import io.penstock.jetstream.state.FastBatchRecord;
-import io.penstock.jetstream.state.LegacyHeaders;
 import io.penstock.jetstream.state.RecordType;
+import io.penstock.jetstream.state.header.LegacyHeaders;
+import io.penstock.protocol.binary.ByteWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;

@@ -6,7 +6,7 @@ import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.consensus.Replica;
 import io.penstock.jetstream.loop.LoopContext;
-import io.penstock.jetstream.state.Headers;
+import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.JetStreamJson;

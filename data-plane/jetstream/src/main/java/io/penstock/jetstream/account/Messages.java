@@ -1,7 +1,7 @@
 package io.penstock.jetstream.account;
 
 import io.penstock.broker.internal.InboundMessage;
-import io.penstock.jetstream.state.Headers;
+import io.penstock.jetstream.state.header.Headers;
 
 /** Copies the parts of a message that the broker lends for the time of a call. */
 public final class Messages {

@@ -2,7 +2,7 @@ package io.penstock.jetstream.backup;
 
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.jetstream.group.DiskSpace;
-import io.penstock.jetstream.state.Headers;
+import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.jetstream.JsError;
 import java.io.IOException;
 import java.io.OutputStream;

@@ -8,7 +8,7 @@ import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.loop.LoopContext;
-import io.penstock.jetstream.state.Headers;
+import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerConfig;

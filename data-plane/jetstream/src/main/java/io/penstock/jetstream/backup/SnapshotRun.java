@@ -4,7 +4,7 @@ import io.penstock.broker.internal.EventIds;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.jetstream.account.AccountContext;
-import io.penstock.jetstream.state.Headers;
+import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.Subjects;
 import io.penstock.storage.FrozenMessages;
 import io.penstock.storage.StoredMessage;

@@ -2,8 +2,8 @@ package io.penstock.jetstream.backup;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.jetstream.state.ConsumerProgress;
-import io.penstock.jetstream.state.ConsumerProgress.Pending;
+import io.penstock.jetstream.state.consumer.ConsumerProgress;
+import io.penstock.jetstream.state.consumer.ConsumerProgress.Pending;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.InvalidJsonException;

@@ -1,7 +1,7 @@
 package io.penstock.jetstream.consumer;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
-import io.penstock.jetstream.state.Headers;
+import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;

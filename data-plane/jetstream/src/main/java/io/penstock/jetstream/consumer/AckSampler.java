@@ -2,9 +2,9 @@ package io.penstock.jetstream.consumer;
 
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.group.GroupContext;
-import io.penstock.jetstream.state.ConsumerState;
-import io.penstock.jetstream.state.PendingSet;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.consumer.PendingSet;
 import java.util.Random;
 
 /** Picks the acknowledgements that are reported, as a share in percent. */

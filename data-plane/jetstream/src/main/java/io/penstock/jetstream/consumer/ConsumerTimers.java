@@ -2,7 +2,7 @@ package io.penstock.jetstream.consumer;
 
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
-import io.penstock.jetstream.state.PendingSet;
+import io.penstock.jetstream.state.consumer.PendingSet;
 import java.util.ArrayList;
 import java.util.List;
 

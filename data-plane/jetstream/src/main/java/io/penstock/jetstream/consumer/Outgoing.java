@@ -1,7 +1,7 @@
 package io.penstock.jetstream.consumer;
 
 import io.penstock.jetstream.account.AccountContext;
-import io.penstock.jetstream.state.Headers;
+import io.penstock.jetstream.state.header.Headers;
 import io.penstock.storage.StoredMessage;
 
 /**

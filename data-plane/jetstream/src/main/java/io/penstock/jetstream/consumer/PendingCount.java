@@ -1,6 +1,6 @@
 package io.penstock.jetstream.consumer;
 
-import io.penstock.jetstream.state.ConsumerState;
+import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.storage.StreamStore;
 

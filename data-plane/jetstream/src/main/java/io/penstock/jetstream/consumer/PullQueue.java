@@ -2,7 +2,7 @@ package io.penstock.jetstream.consumer;
 
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
-import io.penstock.jetstream.state.Headers;
+import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.InvalidJsonException;

@@ -1,6 +1,6 @@
 package io.penstock.jetstream.consumer;
 
-import io.penstock.jetstream.state.PendingSet;
+import io.penstock.jetstream.state.consumer.PendingSet;
 import org.agrona.collections.LongArrayList;
 
 /** Pending messages that are to be handed out again, in the order in which they became due. Owned by the loop. */

@@ -1,7 +1,7 @@
 package io.penstock.jetstream.group;
 
-import io.penstock.jetstream.state.ByteReader;
-import io.penstock.jetstream.state.ByteWriter;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 

@@ -1,7 +1,7 @@
 package io.penstock.jetstream.host;
 
 import io.penstock.broker.internal.MessageOrigin;
-import io.penstock.jetstream.state.Headers;
+import io.penstock.jetstream.state.header.Headers;
 import java.util.function.Consumer;
 
 /**

@@ -2,7 +2,7 @@ package io.penstock.jetstream.host;
 
 import io.penstock.jetstream.account.Interest;
 import io.penstock.jetstream.account.Restrictions;
-import io.penstock.jetstream.state.Headers;
+import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.stream.PubAcks;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.StreamConfig;

@@ -1,5 +1,7 @@
 package io.penstock.jetstream.state;
 
+import io.penstock.jetstream.state.header.PublishHeaders;
+import io.penstock.jetstream.state.index.DedupeWindow;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.DiscardPolicy;
 import io.penstock.protocol.jetstream.JsError;

@@ -1,5 +1,8 @@
 package io.penstock.jetstream.state;
 
+import io.penstock.jetstream.state.header.LegacyHeaders;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
 

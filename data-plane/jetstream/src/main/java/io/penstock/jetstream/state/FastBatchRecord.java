@@ -1,5 +1,7 @@
 package io.penstock.jetstream.state;
 
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
 

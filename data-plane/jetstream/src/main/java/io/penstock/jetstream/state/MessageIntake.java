@@ -1,6 +1,10 @@
 package io.penstock.jetstream.state;
 
+import io.penstock.jetstream.state.header.PublishHeaders;
+import io.penstock.jetstream.state.index.DedupeWindow;
 import io.penstock.protocol.SubjectFilter;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.RetentionPolicy;

@@ -1,5 +1,8 @@
 package io.penstock.jetstream.state;
 
+import io.penstock.jetstream.state.consumer.ConsumerProgress;
+import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ConsumerAction;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.StreamConfig;

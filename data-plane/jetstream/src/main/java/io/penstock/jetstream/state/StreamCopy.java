@@ -1,7 +1,8 @@
 package io.penstock.jetstream.state;
 
 import io.penstock.protocol.SubjectFilter;
-import io.penstock.storage.CorruptRecordException;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamState;
 import io.penstock.storage.StreamStore;

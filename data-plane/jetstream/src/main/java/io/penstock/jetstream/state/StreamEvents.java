@@ -1,5 +1,6 @@
 package io.penstock.jetstream.state;
 
+import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 
 /**

@@ -1,10 +1,16 @@
 package io.penstock.jetstream.state;
 
 import io.penstock.consensus.Checkpointed;
+import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.state.index.ExpiryIndex;
+import io.penstock.jetstream.state.index.LostSequences;
 import io.penstock.protocol.InvalidTransformException;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.SubjectTransform;
 import io.penstock.protocol.Subjects;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ConsumerAction;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.GoTime;

@@ -1,6 +1,8 @@
 package io.penstock.jetstream.state;
 
+import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.protocol.SubjectFilter;
+import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerAction;
 import io.penstock.protocol.jetstream.ConsumerConfig;

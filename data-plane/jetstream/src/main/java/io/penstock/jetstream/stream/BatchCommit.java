@@ -1,11 +1,11 @@
 package io.penstock.jetstream.stream;
 
-import io.penstock.jetstream.state.BatchPart;
 import io.penstock.jetstream.state.BatchRecord;
 import io.penstock.jetstream.state.BatchResult;
-import io.penstock.jetstream.state.ByteWriter;
-import io.penstock.jetstream.state.Headers;
 import io.penstock.jetstream.state.StreamSet;
+import io.penstock.jetstream.state.header.BatchPart;
+import io.penstock.jetstream.state.header.Headers;
+import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.JsError;
 import java.util.Arrays;
 import java.util.List;

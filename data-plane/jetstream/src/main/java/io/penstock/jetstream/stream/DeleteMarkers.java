@@ -1,7 +1,7 @@
 package io.penstock.jetstream.stream;
 
-import io.penstock.jetstream.state.Headers;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.DamagedMessageException;
 import io.penstock.storage.ReadFailedException;

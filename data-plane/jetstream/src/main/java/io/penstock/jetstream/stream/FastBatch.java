@@ -1,8 +1,8 @@
 package io.penstock.jetstream.stream;
 
 import io.penstock.broker.ServerIdentity;
-import io.penstock.jetstream.state.Headers;
 import io.penstock.jetstream.state.PublishResult;
+import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.stream.FastBatchPart.Operation;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;

@@ -1,9 +1,9 @@
 package io.penstock.jetstream.stream;
 
-import io.penstock.jetstream.state.BatchPart;
-import io.penstock.jetstream.state.ByteWriter;
 import io.penstock.jetstream.state.FastBatchRecord;
 import io.penstock.jetstream.state.StreamSet;
+import io.penstock.jetstream.state.header.BatchPart;
+import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
 import java.util.List;

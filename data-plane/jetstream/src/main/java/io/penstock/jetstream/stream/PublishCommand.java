@@ -1,13 +1,13 @@
 package io.penstock.jetstream.stream;
 
 import io.penstock.broker.internal.InboundMessage;
-import io.penstock.jetstream.state.BatchPart;
 import io.penstock.jetstream.state.BatchRecord;
-import io.penstock.jetstream.state.ByteWriter;
-import io.penstock.jetstream.state.LegacyHeaders;
 import io.penstock.jetstream.state.PublishResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamSet;
+import io.penstock.jetstream.state.header.BatchPart;
+import io.penstock.jetstream.state.header.LegacyHeaders;
+import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.JsError;
 
 /**

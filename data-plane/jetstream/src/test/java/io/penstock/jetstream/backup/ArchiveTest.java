@@ -3,8 +3,8 @@ package io.penstock.jetstream.backup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.penstock.jetstream.state.ConsumerState;
 import io.penstock.jetstream.state.RestoredStream;
+import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.StreamConfig;

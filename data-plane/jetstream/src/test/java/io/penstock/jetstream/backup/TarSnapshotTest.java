@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.penstock.jetstream.state.ByteWriter;
 import io.penstock.jetstream.state.RestoredStream;
+import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;

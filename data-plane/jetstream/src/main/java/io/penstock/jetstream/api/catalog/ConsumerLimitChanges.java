@@ -1,7 +1,7 @@
 package io.penstock.jetstream.api.catalog;
 
-import io.penstock.jetstream.state.ConsumerState;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.jetstream.StreamConsumerLimits;

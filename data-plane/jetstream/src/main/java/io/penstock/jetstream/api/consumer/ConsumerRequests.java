@@ -10,7 +10,7 @@ import io.penstock.jetstream.api.request.Views;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.consumer.ConsumerLeader;
 import io.penstock.jetstream.host.ApiCall;
-import io.penstock.jetstream.state.Headers;
+import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.InvalidJsonException;

@@ -2,7 +2,7 @@ package io.penstock.jetstream.api.request;
 
 import io.penstock.broker.ServerIdentity;
 import io.penstock.jetstream.host.ApiCall;
-import io.penstock.jetstream.state.Headers;
+import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;

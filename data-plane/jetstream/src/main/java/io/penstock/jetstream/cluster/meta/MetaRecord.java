@@ -2,8 +2,8 @@ package io.penstock.jetstream.cluster.meta;
 
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.jetstream.assignment.StreamAssignment.Request;
-import io.penstock.jetstream.state.ByteReader;
-import io.penstock.jetstream.state.ByteWriter;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -2,8 +2,8 @@ package io.penstock.jetstream.cluster.meta;
 
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.cluster.placement.GroupPlacer;
-import io.penstock.jetstream.state.ByteReader;
-import io.penstock.jetstream.state.ByteWriter;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.penstock.jetstream.cluster.meta;
 
-import io.penstock.jetstream.state.ByteReader;
-import io.penstock.jetstream.state.ByteWriter;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.disk.Disk;
 import io.penstock.storage.disk.DiskFile;

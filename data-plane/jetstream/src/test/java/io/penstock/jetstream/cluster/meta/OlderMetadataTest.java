@@ -2,7 +2,7 @@ package io.penstock.jetstream.cluster.meta;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.jetstream.state.ByteWriter;
+import io.penstock.protocol.binary.ByteWriter;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
 

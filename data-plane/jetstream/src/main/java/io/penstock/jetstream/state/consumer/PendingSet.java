@@ -1,5 +1,7 @@
-package io.penstock.jetstream.state;
+package io.penstock.jetstream.state.consumer;
 
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
 import org.agrona.collections.Long2ObjectHashMap;
 
 /**

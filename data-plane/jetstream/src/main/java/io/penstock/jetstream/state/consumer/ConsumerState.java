@@ -1,7 +1,10 @@
-package io.penstock.jetstream.state;
+package io.penstock.jetstream.state.consumer;
 
+import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -339,7 +342,7 @@ public final class ConsumerState {
     }
 
     /** Goes on where a backup was taken. */
-    void take(ConsumerProgress from) {
+    public void take(ConsumerProgress from) {
         pending.clear();
         exhausted.clear();
         startAt((from.deliveredConsumer() == 0 ? from.deliveredStream() : from.floorStream()) + 1);
@@ -372,12 +375,12 @@ public final class ConsumerState {
         return copy;
     }
 
-    void encode(ByteWriter out) {
+    public void encode(ByteWriter out) {
         out.varint(id).text(name).varint(created).block(JetStreamJson.write(config));
         encodeProgress(out);
     }
 
-    void encodeProgress(ByteWriter out) {
+    public void encodeProgress(ByteWriter out) {
         out.varint(startSequence).varint(deliveredConsumer).varint(deliveredStream);
         out.varint(deliveredAt).varint(ackedAt).varint(redelivered).varint(epoch);
         out.varint(heldConsumer + 1).varint(heldStream);
@@ -395,7 +398,7 @@ public final class ConsumerState {
         pending.encode(out);
     }
 
-    static ConsumerState decode(ByteReader in) {
+    public static ConsumerState decode(ByteReader in) {
         int id = (int) in.varint();
         String name = in.text();
         long created = in.varint();

@@ -1,4 +1,4 @@
-package io.penstock.jetstream.state;
+package io.penstock.jetstream.state.header;
 
 /** The headers by which a publisher asks something of a stream. Their names match in exact case only. */
 enum HeaderField {

@@ -1,4 +1,4 @@
-package io.penstock.jetstream.state;
+package io.penstock.jetstream.state.consumer;
 
 import io.penstock.protocol.jetstream.AckPolicy;
 import java.util.List;

@@ -1,4 +1,6 @@
-package io.penstock.jetstream.state;
+package io.penstock.jetstream.state.consumer;
+
+import io.penstock.protocol.binary.ByteWriter;
 
 /**
  * The progress of one consumer as the log carries it: operations in the order in which they happened.
@@ -9,19 +11,19 @@ package io.penstock.jetstream.state;
  */
 public final class ConsumerOps {
     /** First delivery; distance from the stream sequence delivered before. */
-    static final int DELIVER = 1;
+    public static final int DELIVER = 1;
     /** Another delivery; stream sequence. */
-    static final int REDELIVER = 2;
+    public static final int REDELIVER = 2;
     /** Acknowledged or terminated; stream sequence. */
-    static final int ACK = 3;
+    public static final int ACK = 3;
     /** Acknowledged with everything before; stream sequence. */
-    static final int ACK_ALL = 4;
+    public static final int ACK_ALL = 4;
     /** Delivered as often as allowed; stream sequence. */
-    static final int EXHAUST = 5;
+    public static final int EXHAUST = 5;
     /** Put off; stream sequence, nanoseconds from the entry's time. */
-    static final int DEFER = 6;
+    public static final int DEFER = 6;
     /** Moved on without delivering; distance. */
-    static final int SKIP = 7;
+    public static final int SKIP = 7;
 
     private final ByteWriter out = new ByteWriter(64);
 

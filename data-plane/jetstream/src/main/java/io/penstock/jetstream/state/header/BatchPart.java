@@ -1,4 +1,4 @@
-package io.penstock.jetstream.state;
+package io.penstock.jetstream.state.header;
 
 import java.nio.charset.StandardCharsets;
 

@@ -1,5 +1,7 @@
-package io.penstock.jetstream.state;
+package io.penstock.jetstream.state.index;
 
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -9,7 +11,7 @@ import java.util.function.LongConsumer;
 import org.agrona.collections.LongHashSet;
 
 /** Messages that carry a lifetime of their own, by the time they end; and those that never end. */
-final class ExpiryIndex {
+public final class ExpiryIndex {
     private record Due(long at, long sequence) implements Comparable<Due> {
         @Override
         public int compareTo(Due other) {
@@ -20,32 +22,32 @@ final class ExpiryIndex {
     private final PriorityQueue<Due> due = new PriorityQueue<>();
     private final LongHashSet endless = new LongHashSet();
 
-    void add(long sequence, long at) {
+    public void add(long sequence, long at) {
         due.add(new Due(at, sequence));
     }
 
-    void addEndless(long sequence) {
+    public void addEndless(long sequence) {
         endless.add(sequence);
     }
 
-    boolean isEndless(long sequence) {
+    public boolean isEndless(long sequence) {
         return !endless.isEmpty() && endless.contains(sequence);
     }
 
-    void removed(long sequence) {
+    public void removed(long sequence) {
         if (!endless.isEmpty()) {
             endless.remove(sequence);
         }
     }
 
     /** The earliest end, {@link Long#MAX_VALUE} when there is none. */
-    long next() {
+    public long next() {
         Due first = due.peek();
         return first == null ? Long.MAX_VALUE : first.at;
     }
 
     /** Takes out a sequence whose end has come, 0 when none has. */
-    long poll(long now) {
+    public long poll(long now) {
         Due first = due.peek();
         if (first == null || first.at > now) {
             return 0;
@@ -55,7 +57,7 @@ final class ExpiryIndex {
     }
 
     /** Visits the sequences that {@link #poll} would take out first, and leaves them in. */
-    void peek(long now, int most, LongConsumer visitor) {
+    public void peek(long now, int most, LongConsumer visitor) {
         List<Due> taken = new ArrayList<>();
         while (taken.size() < most && !due.isEmpty() && due.peek().at <= now) {
             taken.add(due.remove());
@@ -64,7 +66,7 @@ final class ExpiryIndex {
         taken.forEach(each -> visitor.accept(each.sequence));
     }
 
-    void encode(ByteWriter out) {
+    public void encode(ByteWriter out) {
         Map<Long, Long> sorted = new TreeMap<>();
         due.forEach(d -> sorted.put(d.sequence, d.at));
         out.varint(sorted.size());
@@ -76,7 +78,7 @@ final class ExpiryIndex {
         }
     }
 
-    void decode(ByteReader in) {
+    public void decode(ByteReader in) {
         long count = in.varint();
         for (long i = 0; i < count; i++) {
             long sequence = in.varint();

@@ -1,5 +1,7 @@
-package io.penstock.jetstream.state;
+package io.penstock.jetstream.state.index;
 
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.LostMessages;
 import java.util.ArrayDeque;
 
@@ -12,7 +14,7 @@ public final class LostSequences {
     private long count;
     private long bytes;
 
-    void add(long sequence, long size) {
+    public void add(long sequence, long size) {
         if (latest.size() == MOST_LISTED) {
             latest.removeFirst();
         }
@@ -21,7 +23,7 @@ public final class LostSequences {
         bytes += size;
     }
 
-    void clear() {
+    public void clear() {
         latest.clear();
         count = 0;
         bytes = 0;
@@ -37,14 +39,14 @@ public final class LostSequences {
     }
 
     /** Writes nothing when nothing is lost, so it must come last. */
-    void encode(ByteWriter out) {
+    public void encode(ByteWriter out) {
         if (count > 0) {
             out.varint(count).varint(bytes).varint(latest.size());
             latest.forEach(out::varint);
         }
     }
 
-    void decode(ByteReader in) {
+    public void decode(ByteReader in) {
         clear();
         if (in.hasMore()) {
             count = in.varint();

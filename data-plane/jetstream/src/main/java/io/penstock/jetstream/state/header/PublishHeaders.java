@@ -1,4 +1,4 @@
-package io.penstock.jetstream.state;
+package io.penstock.jetstream.state.header;
 
 import io.penstock.protocol.jetstream.GoTime;
 import java.nio.charset.StandardCharsets;
@@ -9,46 +9,46 @@ import java.nio.charset.StandardCharsets;
  *
  * <p>Headers are read as nats-server reads them, see {@link Headers}. An empty value asks for nothing.
  */
-final class PublishHeaders {
+public final class PublishHeaders {
     /** Lifetime meaning that the message never ends. */
-    static final long TTL_NEVER = -1;
+    public static final long TTL_NEVER = -1;
 
     /** Lifetime that could not be understood. */
-    static final long TTL_INVALID = -2;
+    public static final long TTL_INVALID = -2;
 
     private static final long SECOND = 1_000_000_000L;
 
     /** Whether the block was read by the rules of {@link LegacyHeaders}. */
-    boolean legacy;
+    public boolean legacy;
 
-    String messageId;
-    String expectedStream;
-    String expectedLastMessageId;
-    String expectedSubject;
-    String rollup;
-    String source;
-
-    /** Negative when the value is no number, so that no sequence matches it. */
-    long expectedLastSequence;
+    public String messageId;
+    public String expectedStream;
+    public String expectedLastMessageId;
+    public String expectedSubject;
+    public String rollup;
+    public String source;
 
     /** Negative when the value is no number, so that no sequence matches it. */
-    long expectedLastSubjectSequence;
+    public long expectedLastSequence;
 
-    boolean hasLastSequence;
-    boolean hasLastSubjectSequence;
-    long ttlNanos;
+    /** Negative when the value is no number, so that no sequence matches it. */
+    public long expectedLastSubjectSequence;
+
+    public boolean hasLastSequence;
+    public boolean hasLastSubjectSequence;
+    public long ttlNanos;
 
     // Counters and schedules are not offered. Their headers only decide which error the publisher gets.
-    String increment;
-    boolean schedule;
-    String scheduler;
-    String scheduleNext;
+    public String increment;
+    public boolean schedule;
+    public String scheduler;
+    public String scheduleNext;
 
     /** Whether the message belongs to an atomic batch. */
-    boolean batch;
+    public boolean batch;
 
-    int requestInfoStart;
-    int requestInfoEnd;
+    public int requestInfoStart;
+    public int requestInfoEnd;
 
     private void clear() {
         messageId = null;
@@ -70,7 +70,7 @@ final class PublishHeaders {
     }
 
     /** Reads the header block at {@code offset}; length 0 reads as no headers. */
-    void parse(byte[] bytes, int offset, int length, boolean byLegacyRules) {
+    public void parse(byte[] bytes, int offset, int length, boolean byLegacyRules) {
         clear();
         legacy = byLegacyRules;
         if (legacy) {
@@ -95,7 +95,7 @@ final class PublishHeaders {
     }
 
     /** Notes where the first {@code Nats-Request-Info} line lies; -1 when there is none. */
-    void findRequestInfo(byte[] bytes, int offset, int end) {
+    public void findRequestInfo(byte[] bytes, int offset, int end) {
         requestInfoStart = Headers.find(bytes, offset, end, HeaderField.REQUEST_INFO.header);
         requestInfoEnd = requestInfoStart < 0 ? -1 : Math.min(end, Headers.lineEnd(bytes, requestInfoStart, end) + 2);
     }

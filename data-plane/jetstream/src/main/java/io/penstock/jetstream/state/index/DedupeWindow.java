@@ -1,5 +1,7 @@
-package io.penstock.jetstream.state;
+package io.penstock.jetstream.state.index;
 
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.Map;
@@ -8,20 +10,20 @@ import java.util.Map;
  * Message ids seen within a window of time, with the sequence each was stored at. Ids outlive their messages: purging
  * does not make an id new.
  */
-final class DedupeWindow {
+public final class DedupeWindow {
     private record Seen(String id, long sequence, long at) {}
 
     private final Map<String, Seen> byId = new HashMap<>();
     private final ArrayDeque<Seen> byAge = new ArrayDeque<>();
 
     /** The sequence this id was stored at within the window, 0 when it is new. */
-    long find(String id, long now, long window) {
+    public long find(String id, long now, long window) {
         forget(now, window);
         Seen seen = byId.get(id);
         return seen == null ? 0 : seen.sequence;
     }
 
-    void add(String id, long sequence, long now) {
+    public void add(String id, long sequence, long now) {
         Seen seen = new Seen(id, sequence, now);
         byId.put(id, seen);
         byAge.add(seen);
@@ -39,7 +41,7 @@ final class DedupeWindow {
         return byId.size();
     }
 
-    void encode(ByteWriter out) {
+    public void encode(ByteWriter out) {
         out.varint(byAge.size());
         long at = 0;
         for (Seen seen : byAge) {
@@ -48,7 +50,7 @@ final class DedupeWindow {
         }
     }
 
-    void decode(ByteReader in) {
+    public void decode(ByteReader in) {
         long count = in.varint();
         long at = 0;
         for (long i = 0; i < count; i++) {

@@ -1,0 +1,2 @@
+/** Reads and writes message headers. */
+package io.penstock.jetstream.state.header;
