@@ -101,6 +101,9 @@ export class BillingRoutes {
       plan: { key, version, name: planName },
       standing,
       project_restrictions: projectRestrictions,
+      throttles: this.state.budgets
+        .filter(({ action, enforced }) => action === 'throttle' && enforced)
+        .map(({ project_id }) => ({ project_id, messages_per_second: 100, bytes_per_second: 102_400 })),
       enforcing: false,
       limits: rows.filter(({ name }) => !name.endsWith('_per_second')),
       rate_limits: rows.filter(({ name }) => name.endsWith('_per_second')),

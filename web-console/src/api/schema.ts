@@ -2819,7 +2819,7 @@ export interface components {
             limits: components["schemas"]["AccountLimits"];
             /** @description The account's own rates; -1 follows the plan. */
             rate_limits: components["schemas"]["RateLimits"];
-            /** @description What the broker is given: the lower of the account's and the plan's rates. It changes with the plan, without a new ETag. */
+            /** @description What the broker is given: the lowest of the account's rates, the plan's and a spent budget's throttle. It changes with these, without a new ETag. */
             effective_rate_limits: components["schemas"]["RateLimits"];
             /** @description While true a deletion is refused with 409 deletion_protected. */
             deletion_protection: boolean;
@@ -5431,10 +5431,10 @@ export interface components {
          */
         StandingState: "active" | "trialing" | "past_due" | "restricted" | "suspended" | "pending_deletion";
         /**
-         * @description What happens at 100 %. `alert` only mails, `block_growth` refuses writes to streams, `stop_publish` also core publishes, `stop_all` closes and refuses connections.
+         * @description What happens at 100 %. `alert` only mails, `throttle` slows publishing to 100 messages and 100 KiB a second for each account on each node, `block_growth` refuses writes to streams, `stop_publish` also core publishes, `stop_all` closes and refuses connections.
          * @enum {string}
          */
-        BudgetAction: "alert" | "block_growth" | "stop_publish" | "stop_all";
+        BudgetAction: "alert" | "throttle" | "block_growth" | "stop_publish" | "stop_all";
         /**
          * @description Whether a tax id is given, and whether staff have verified it.
          * @enum {string}
@@ -5570,6 +5570,8 @@ export interface components {
             enforcing: boolean;
             limits: components["schemas"]["Limit"][];
             rate_limits: components["schemas"]["PlanRateLimit"][];
+            /** @description Only those of the organisation and of projects that the caller may see. */
+            throttles: components["schemas"]["Throttle"][];
         };
         /** @description A limit of the new plan that the organisation is over. */
         Excess: {
@@ -6356,6 +6358,15 @@ export interface components {
             plan_allowed: number;
             /** Format: date-time */
             override_expires_at: string | null;
+        };
+        /** @description The rates to which a spent budget slows each account down on each node. */
+        Throttle: {
+            /** @description Null for the whole organisation. */
+            project_id: string | null;
+            /** Format: int64 */
+            messages_per_second: number;
+            /** Format: int64 */
+            bytes_per_second: number;
         };
     };
     responses: {

@@ -2,7 +2,7 @@ import { useLocation } from '@tanstack/react-router';
 import { useLimits } from '../api/billing';
 import { useAccount } from '../api/queries';
 import type { Project } from '../api/types';
-import { type Banner, standingBanner } from '../lib/billing/standing';
+import { type Banner, standingBanner, throttleBanner } from '../lib/billing/standing';
 import { ButtonLink } from '../ui/Button';
 import { Note } from '../ui/states';
 import { AccountState } from './AccountState';
@@ -13,7 +13,8 @@ function useStandingBanner(org: string, project?: Project): Banner | null {
   const { data } = useLimits(org);
   if (!data) return null;
   const ofProject = data.project_restrictions.find((entry) => entry.project_id === project?.id);
-  return standingBanner(data.standing, project && ofProject && { ...ofProject, name: project.name });
+  const standing = standingBanner(data.standing, project && ofProject && { ...ofProject, name: project.name });
+  return standing?.tone === 'fault' ? standing : (throttleBanner(data.throttles, project) ?? standing);
 }
 
 function StandingNote({ org, banner: { tone, title, text, remedy } }: { org: string; banner: Banner }) {

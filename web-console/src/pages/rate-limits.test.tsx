@@ -80,3 +80,12 @@ it('gives a new user rates, and changes them later', async () => {
   await user.click(change.getByRole('button', { name: 'Change rate limits' }));
   await expect.poll(() => state.users.at(-1)?.rate_limits).toEqual({ ...NO_RATES, api_calls: 5 });
 });
+
+it('says that a spent budget slows publishing down, until it is lifted', async () => {
+  const state = freightState();
+  Object.assign(state.billing.budgets[1] ?? {}, { action: 'throttle', enforced: true });
+  const { user } = renderApp(`/orgs/${IDS.org}/billing/budgets`, state);
+  await screen.findByText(/Publishing is slowed to 100 messages and 100 KiB a second/);
+  await user.click(await screen.findByText('Lift for 24 hours'));
+  await expect.poll(() => screen.queryByText(/Publishing is slowed/)).toBeNull();
+});

@@ -6,6 +6,11 @@ import { EFFECTS } from './standing';
 
 export const BUDGET_ACTIONS: readonly { value: BudgetAction; label: string; means: string }[] = [
   { value: 'alert', label: 'Only mail', means: 'Clients are not affected.' },
+  {
+    value: 'throttle',
+    label: 'Slow down',
+    means: 'Each account publishes at most 100 messages and 100 KiB a second on each node; reading goes on.',
+  },
   { value: 'block_growth', label: 'Stop storing', means: EFFECTS.block_growth },
   { value: 'stop_publish', label: 'Stop publishing', means: EFFECTS.stop_publish },
   { value: 'stop_all', label: 'Stop all clients', means: EFFECTS.stop_all },

@@ -1,5 +1,6 @@
-import type { Standing } from '../../api/billing-types';
+import type { Limits, Standing } from '../../api/billing-types';
 import { dayText } from './calendar';
+import { limitText } from './limits';
 
 type Restriction = Standing['restriction'];
 
@@ -40,9 +41,21 @@ function restricted(cause: Cause, title: string, advice: string, remedy: Banner[
   return { tone: 'fault', stopsAll: cause.restriction === 'stop_all', title, text, remedy };
 }
 
+const BUDGET_ADVICE = 'Raise the budget, lift it for 24 hours, or wait for next month.';
+const OPEN_BUDGETS = { page: 'budgets', act: 'Open budgets' } as const;
+
+/** A spent budget that slows down the organisation or the open project. */
+export function throttleBanner(throttles: Limits['throttles'], project?: { id: string; name: string }): Banner | null {
+  const throttle = throttles.find(({ project_id: id }) => id === null || id === project?.id);
+  if (!throttle) return null;
+  const whose = throttle.project_id && project ? `project ${project.name}` : 'this organisation';
+  const rates = `${limitText('messages', throttle.messages_per_second)} messages and ${limitText('bytes', throttle.bytes_per_second)}`;
+  const text = sentences(`Publishing is slowed to ${rates} a second on each node.`, BUDGET_ADVICE);
+  return { tone: 'watch', stopsAll: false, title: `A budget of ${whose} is used up.`, text, remedy: OPEN_BUDGETS };
+}
+
 function budget(cause: Cause, whose: string): Banner {
-  const advice = 'Raise the budget, lift it for 24 hours, or wait for next month.';
-  return restricted(cause, `A budget of ${whose} is used up.`, advice, { page: 'budgets', act: 'Open budgets' });
+  return restricted(cause, `A budget of ${whose} is used up.`, BUDGET_ADVICE, OPEN_BUDGETS);
 }
 
 function overdue(standing: Standing): Banner {

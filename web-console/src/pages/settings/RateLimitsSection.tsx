@@ -8,16 +8,22 @@ import { Button } from '../../ui/Button';
 import { Section } from '../../ui/Page';
 import { RateLimitsDialog } from '../../ui/RateLimitsDialog';
 
-function source(own: number, effective: number): string {
+function source(own: number, plan: number | undefined, effective: number): string {
   if (effective < 0) return '';
-  return own === effective ? 'this account' : 'the plan';
+  if (own === effective) return 'this account';
+  return plan === undefined || plan === effective ? 'the plan' : 'a spent budget';
+}
+
+function usePlanRate(account: Account): (rate: Rate) => number | undefined {
+  const plan = useLimits(account.organization_id).data?.rate_limits;
+  return (rate) => plan?.find(({ name }) => name === `${rate}_per_second`)?.allowed;
 }
 
 function AccountRatesDialog({ account, onClose }: { account: Account; onClose: () => void }) {
   const refresh = useRefresh();
-  const plan = useLimits(account.organization_id).data?.rate_limits;
+  const planRate = usePlanRate(account);
   const placeholder = (rate: Rate) => {
-    const allowed = plan?.find(({ name }) => name === `${rate}_per_second`)?.allowed;
+    const allowed = planRate(rate);
     return allowed === undefined ? '' : `plan: ${rateText(rate, allowed)}`;
   };
   return (
@@ -40,6 +46,7 @@ function AccountRatesDialog({ account, onClose }: { account: Account; onClose: (
 
 export function RateLimitsSection({ account, blocked }: { account: Account; blocked: string | null }) {
   const [editing, setEditing] = useState(false);
+  const planRate = usePlanRate(account);
   return (
     <Section
       title="Rate limits"
@@ -66,7 +73,7 @@ export function RateLimitsSection({ account, blocked }: { account: Account; bloc
               <tr key={rate}>
                 <td>{label}</td>
                 <td className={most < 0 ? 'num ink3' : 'num'}>{rateText(rate, most)}</td>
-                <td className="ink3">{source(account.rate_limits[rate], most)}</td>
+                <td className="ink3">{source(account.rate_limits[rate], planRate(rate), most)}</td>
               </tr>
             );
           })}

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.claims.RateLimits;
 import io.penstock.controlplane.plan.Rate;
+import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.Tenant;
@@ -77,6 +78,52 @@ class RateLimitTest extends PlanTest {
                 succeeded(tenant.api().post(accounts, Map.of("name", "b", "rate_limits", Map.of("api_calls", 7))));
         awaitSigned(made.text("id"), new RateLimits(1000, -1, 7, -1));
         assertThat(limits(tenant).at("/rate_limits/0/allowed").asLong()).isEqualTo(1000);
+    }
+
+    @Test
+    void throttleOfABudgetSlowsOnlyItsProjectAndEnds() {
+        Tenant tenant = onPlanWith1000Messages("rates-throttle");
+        String project = succeeded(tenant.api().post("/v1/orgs/" + tenant.org() + "/projects", Map.of("name", "other")))
+                .text("id");
+        String elsewhere = succeeded(tenant.api().post("/v1/projects/" + project + "/accounts", Map.of("name", "b")))
+                .text("id");
+        ApiClient viewerElsewhere = tenant.join(base, "viewer", project);
+
+        throttle(tenant, tenant.project());
+        awaitSigned(tenant.account(), new RateLimits(100, 4096, -1, -1));
+        assertThat(tenant.api().get("/v1/accounts/" + elsewhere).text("effective_rate_limits.messages"))
+                .isEqualTo("1000");
+        assertThat(limits(tenant).path("throttles")).hasSize(1);
+        assertThat(viewerElsewhere
+                        .get("/v1/orgs/" + tenant.org() + "/limits")
+                        .body()
+                        .get("throttles"))
+                .isEmpty();
+        assertThat(succeeded(setRates(tenant, Map.of("messages", 900))).text("effective_rate_limits.messages"))
+                .isEqualTo("100");
+
+        throttle(tenant, null);
+        awaitSigned(elsewhere, new RateLimits(100, 4096, -1, -1));
+
+        plans.change(tenant.org(), entitlement -> entitlement.remove("throttles"));
+        feed.refresh(tenant.org());
+        awaitSigned(tenant.account(), new RateLimits(900, -1, -1, -1));
+        assertThat(audited(tenant, "organization.rate_limits_changed")
+                        .at("/to/messages")
+                        .asLong())
+                .isEqualTo(1000);
+    }
+
+    private void throttle(Tenant tenant, String project) {
+        plans.change(
+                tenant.org(),
+                entitlement -> entitlement
+                        .putArray("throttles")
+                        .addObject()
+                        .put("project_id", project)
+                        .put("messages_per_second", 100)
+                        .put("bytes_per_second", 4096));
+        feed.refresh(tenant.org());
     }
 
     @Test

@@ -6,6 +6,8 @@ import java.util.Locale;
 public enum Action {
     /** Mails only. */
     ALERT,
+    /** Clients publish at the rates of {@link Throttle}. */
+    THROTTLE,
     /** Streams accept no more messages. */
     BLOCK_GROWTH,
     /** Clients cannot publish. */

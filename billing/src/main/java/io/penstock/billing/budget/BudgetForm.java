@@ -47,10 +47,7 @@ record BudgetForm(
         if (action == null) {
             return Action.ALERT;
         }
-        String choices = "alert, block_growth, stop_publish or stop_all";
-        if (action.strip().equalsIgnoreCase("throttle")) {
-            throw Problem.invalid("action", "throttle is not supported; use " + choices);
-        }
+        String choices = "alert, throttle, block_growth, stop_publish or stop_all";
         return Arrays.stream(Action.values())
                 .filter(choice -> choice.key().equalsIgnoreCase(action.strip()))
                 .findFirst()

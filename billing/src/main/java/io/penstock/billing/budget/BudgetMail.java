@@ -94,6 +94,9 @@ class BudgetMail {
         String where = budget.projectId == null ? " in any of your accounts" : " in the project's accounts";
         return switch (budget.action) {
             case ALERT -> "nothing is restricted" + where;
+            case THROTTLE ->
+                "publishing is slowed to " + Throttle.MESSAGES_PER_SECOND + " messages and " + Throttle.KIB_PER_SECOND
+                        + " KiB a second on each node" + where;
             case BLOCK_GROWTH -> "streams accept no messages" + where;
             case STOP_PUBLISH -> "clients cannot publish" + where;
             case STOP_ALL -> "clients cannot connect" + where;

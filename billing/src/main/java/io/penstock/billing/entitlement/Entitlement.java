@@ -1,8 +1,12 @@
 package io.penstock.billing.entitlement;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.penstock.billing.budget.Action;
 import io.penstock.billing.budget.BudgetRestriction;
+import io.penstock.billing.budget.Throttle;
 import io.penstock.billing.catalog.PlanVersion;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,7 +23,14 @@ public record Entitlement(
         Map<String, Long> planLimits,
         Map<String, Instant> overrideExpiresAt,
         Standing standing,
-        List<ProjectRestriction> projectRestrictions) {
+        List<ProjectRestriction> projectRestrictions,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Throttle> throttles) {
+
+    /** Without throttles the field is not written, so entitlements keep the form and the generation that they had before it existed. */
+    public Entitlement {
+        throttles = throttles == null ? List.of() : throttles;
+    }
+
     public record PlanRef(String key, int version, String name) {
         static PlanRef of(PlanVersion plan) {
             return new PlanRef(plan.key(), plan.version(), plan.name());
@@ -44,8 +55,11 @@ public record Entitlement(
             }
         }
         Map<String, ProjectRestriction> projects = new TreeMap<>();
+        List<Throttle> throttles = new ArrayList<>();
         for (BudgetRestriction budget : budgets) {
-            if (budget.projectId() != null) {
+            if (budget.action() == Action.THROTTLE) {
+                throttles.add(Throttle.of(budget.projectId()));
+            } else if (budget.projectId() != null) {
                 projects.merge(
                         budget.projectId(),
                         new ProjectRestriction(budget.projectId(), Restriction.of(budget.action()), budget.reason()),
@@ -53,11 +67,19 @@ public record Entitlement(
             }
         }
         return new Entitlement(
-                orgId, 0, PlanRef.of(plan), limits, plan.limits(), expiries, standing, List.copyOf(projects.values()));
+                orgId,
+                0,
+                PlanRef.of(plan),
+                limits,
+                plan.limits(),
+                expiries,
+                standing,
+                List.copyOf(projects.values()),
+                List.copyOf(throttles));
     }
 
     Entitlement at(long stored) {
         return new Entitlement(
-                orgId, stored, plan, limits, planLimits, overrideExpiresAt, standing, projectRestrictions);
+                orgId, stored, plan, limits, planLimits, overrideExpiresAt, standing, projectRestrictions, throttles);
     }
 }

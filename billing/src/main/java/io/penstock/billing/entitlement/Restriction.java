@@ -15,7 +15,7 @@ public enum Restriction {
 
     static Restriction of(Action action) {
         return switch (action) {
-            case ALERT -> NONE;
+            case ALERT, THROTTLE -> NONE;
             case BLOCK_GROWTH -> BLOCK_GROWTH;
             case STOP_PUBLISH -> STOP_PUBLISH;
             case STOP_ALL -> STOP_ALL;

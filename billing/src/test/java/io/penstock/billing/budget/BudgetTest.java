@@ -5,13 +5,20 @@ import static java.time.temporal.ChronoUnit.HOURS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.billing.entitlement.Entitlement;
+import io.penstock.billing.entitlement.Entitlements;
+import io.penstock.billing.entitlement.Restriction;
 import io.quarkus.test.junit.QuarkusTest;
+import jakarta.inject.Inject;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 @QuarkusTest
 class BudgetTest extends BudgetTestBase {
+    @Inject
+    Entitlements entitlements;
+
     private static final BudgetRestriction STOPPED = new BudgetRestriction(null, Action.STOP_ALL, "budget_exceeded");
 
     @Test
@@ -92,6 +99,27 @@ class BudgetTest extends BudgetTestBase {
         send(100 * GB);
         assertThat(restrictions())
                 .containsExactly(new BudgetRestriction(org.projectId(), Action.BLOCK_GROWTH, "budget_exceeded"));
+    }
+
+    @Test
+    void throttleIsInTheEntitlementBesideARestrictionUntilItIsLifted() {
+        JsonNode budget = create(3000, "throttle");
+        send(200 * GB);
+        Entitlement throttled = entitlements.refresh(org.id());
+        assertThat(throttled.throttles()).containsExactly(new Throttle(null, 100, 102_400));
+        assertThat(throttled.standing().restriction()).isEqualTo(Restriction.NONE);
+
+        create(3000, "block_growth");
+        assertThat(api().get(org.path("/entitlement"))
+                        .expect(200)
+                        .at("/throttles/0/bytes_per_second")
+                        .asLong())
+                .isEqualTo(102_400);
+
+        api().post(path(budget) + "/actions/lift", "").expect(200);
+        JsonNode lifted = api().get(org.path("/entitlement")).expect(200);
+        assertThat(lifted.has("throttles")).isFalse();
+        assertThat(lifted.at("/standing/restriction").asText()).isEqualTo("block_growth");
     }
 
     @Test

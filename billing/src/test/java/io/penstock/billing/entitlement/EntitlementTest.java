@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.billing.budget.Action;
 import io.penstock.billing.budget.BudgetRestriction;
+import io.penstock.billing.budget.Throttle;
 import io.penstock.billing.catalog.CatalogChanged;
 import io.penstock.billing.catalog.PlanVersion;
 import io.penstock.billing.dunning.DunningCase;
@@ -181,6 +182,19 @@ class EntitlementTest extends PayingTest {
                 new BudgetRestriction(null, Action.STOP_PUBLISH, "budget_exceeded"));
         assertThat(Entitlement.of("org_1", plan, List.of(), null, budgets).projectRestrictions())
                 .containsExactly(new Entitlement.ProjectRestriction("proj_1", Restriction.STOP_ALL, "budget_exceeded"));
+    }
+
+    @Test
+    void throttleOfAProjectIsNoRestriction() {
+        PlanVersion plan = new PlanVersion("p", 1, "P", "", true, Map.of(), Map.of(), Map.of(), 0, null, null);
+        Entitlement entitlement = Entitlement.of(
+                "org_1",
+                plan,
+                List.of(),
+                null,
+                List.of(new BudgetRestriction("proj_1", Action.THROTTLE, "budget_exceeded")));
+        assertThat(entitlement.projectRestrictions()).isEmpty();
+        assertThat(entitlement.throttles()).containsExactly(Throttle.of("proj_1"));
     }
 
     private static String brief(Standing standing) {

@@ -34,7 +34,7 @@ public class AccountEntity extends TenantEntity {
     @Column(name = "rate_limits")
     public RateLimits rateLimits = RateLimits.NONE;
 
-    /** The plan's rates. They are copied here because account-service takes only one content for each generation. */
+    /** The plan's rates, lowered by spent budgets. They are copied here because account-service takes only one content for each generation. */
     @Column(name = "plan_rate_limits")
     public RateLimits planRateLimits = RateLimits.NONE;
 

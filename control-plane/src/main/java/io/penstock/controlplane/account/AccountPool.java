@@ -58,7 +58,7 @@ public class AccountPool implements PooledAccounts {
     public void setRates(Room room, AccountEntity row, RateLimits before, RateLimits next) {
         room.requireRates(before, next);
         row.rateLimits = next;
-        row.planRateLimits = room.entitlement().allowedRates();
+        row.planRateLimits = room.entitlement().ratesOf(row.projectId);
     }
 
     /** Checks new limits. What they give up stays held until the broker has them. */
@@ -153,7 +153,7 @@ public class AccountPool implements PooledAccounts {
         for (AccountEntity row : accounts.list("orgId = ?1 and state <> 'deleting' order by id", scope.orgId())) {
             String restriction = entitlement.restrictionOf(row.projectId);
             boolean same = Objects.equals(restriction, row.restriction);
-            RateLimits rates = entitlement.allowedRates();
+            RateLimits rates = entitlement.ratesOf(row.projectId);
             if (!same || row.pooled != entitlement.boundsJetStream() || !rates.equals(row.planRateLimits)) {
                 long generation = queue.touch(scope.orgId(), row.id);
                 accounts.update(

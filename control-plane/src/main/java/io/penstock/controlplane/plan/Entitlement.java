@@ -21,7 +21,8 @@ public record Entitlement(
         Map<String, Long> planLimits,
         Map<String, Instant> overrideExpiresAt,
         Standing standing,
-        List<ProjectRestriction> projectRestrictions) {
+        List<ProjectRestriction> projectRestrictions,
+        List<Throttle> throttles) {
     /** A version of a plan. */
     public record PlanRef(String key, int version, String name) {
         public PlanRef {
@@ -35,6 +36,19 @@ public record Entitlement(
         public ProjectRestriction {
             Objects.requireNonNull(projectId, "project_id");
             Objects.requireNonNull(restriction, "restriction");
+        }
+    }
+
+    /** The rates to which a spent budget slows accounts down. {@code projectId} is null for the whole organisation. */
+    public record Throttle(String projectId, long messagesPerSecond, long bytesPerSecond) {
+        public Throttle {
+            if (messagesPerSecond < 1 || bytesPerSecond < 1) {
+                throw new IllegalArgumentException("a throttle needs rates above 0");
+            }
+        }
+
+        RateLimits rates() {
+            return new RateLimits(messagesPerSecond, bytesPerSecond, RateLimits.UNLIMITED, RateLimits.UNLIMITED);
         }
     }
 
@@ -75,7 +89,7 @@ public record Entitlement(
         }
 
         Entitlement of(String orgId) {
-            return new Entitlement(orgId, 0, plan, limits, null, null, Standing.ACTIVE, null);
+            return new Entitlement(orgId, 0, plan, limits, null, null, Standing.ACTIVE, null, null);
         }
     }
 
@@ -87,6 +101,7 @@ public record Entitlement(
         planLimits = planLimits == null ? limits : complete(planLimits);
         overrideExpiresAt = new TreeMap<>(overrideExpiresAt == null ? Map.of() : overrideExpiresAt);
         projectRestrictions = projectRestrictions == null ? List.of() : List.copyOf(projectRestrictions);
+        throttles = throttles == null ? List.of() : List.copyOf(throttles);
     }
 
     private static Map<String, Long> complete(Map<String, Long> limits) {
@@ -114,6 +129,15 @@ public record Entitlement(
     /** The rates of each account, overrides included. */
     public RateLimits allowedRates() {
         return rates(limits);
+    }
+
+    /** The rates of the project's accounts: the allowed ones, lowered by spent budgets. */
+    public RateLimits ratesOf(String projectId) {
+        return throttles.stream()
+                .filter(throttle ->
+                        throttle.projectId() == null || throttle.projectId().equals(projectId))
+                .map(Throttle::rates)
+                .reduce(allowedRates(), RateLimits::min);
     }
 
     boolean limitsNothing() {

@@ -239,6 +239,7 @@ public class EntitlementFeed {
             accounts.restrict(scope, offered);
             owners.bar(scope, offered.standing());
             audit(scope, copy.standing(), offered.standing());
+            auditRates(scope, copy, offered);
             return null;
         });
     }
@@ -250,6 +251,18 @@ public class EntitlementFeed {
             details.put("restriction", Map.of("from", from.restriction(), "to", to.restriction()));
             details.put("reason", to.reason());
             audit.success(scope, "organization.standing_changed", "/v1/orgs/" + scope.orgId(), details);
+        }
+    }
+
+    private void auditRates(Scope scope, Entitlement from, Entitlement to) {
+        if (!from.allowedRates().equals(to.allowedRates()) || !from.throttles().equals(to.throttles())) {
+            audit.success(
+                    scope,
+                    "organization.rate_limits_changed",
+                    "/v1/orgs/" + scope.orgId(),
+                    Map.of(
+                            "rate_limits", Map.of("from", from.allowedRates(), "to", to.allowedRates()),
+                            "throttles", Map.of("from", from.throttles(), "to", to.throttles())));
         }
     }
 

@@ -38,7 +38,8 @@ public class LimitsResource {
             List<Entitlement.ProjectRestriction> projectRestrictions,
             boolean enforcing,
             List<Line> limits,
-            List<PlanRateLimit> rateLimits) {}
+            List<PlanRateLimit> rateLimits,
+            List<Entitlement.Throttle> throttles) {}
 
     /** The most that each account may do in a second on each node; -1 is unlimited. */
     public record PlanRateLimit(String name, long allowed, long planAllowed, Instant overrideExpiresAt) {}
@@ -86,13 +87,18 @@ public class LimitsResource {
         List<Entitlement.ProjectRestriction> projects = entitlement.projectRestrictions().stream()
                 .filter(one -> scope.rights().allows(Permission.ORGANIZATION_READ, one.projectId()))
                 .toList();
+        List<Entitlement.Throttle> throttles = entitlement.throttles().stream()
+                .filter(one ->
+                        one.projectId() == null || scope.rights().allows(Permission.ORGANIZATION_READ, one.projectId()))
+                .toList();
         return new Limits(
                 pool.exists() ? entitlement.plan() : null,
                 entitlement.standing(),
                 projects,
                 accounts.enforcing(scope),
                 lines,
-                rates(entitlement));
+                rates(entitlement),
+                throttles);
     }
 
     private static List<PlanRateLimit> rates(Entitlement entitlement) {

@@ -58,7 +58,8 @@ public class Pool {
                         null,
                         null,
                         copy.standing(),
-                        copy.projectRestrictions());
+                        copy.projectRestrictions(),
+                        copy.throttles());
     }
 
     PoolUse use(Scope scope) {
