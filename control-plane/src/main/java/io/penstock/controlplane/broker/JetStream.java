@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.inject.Inject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -36,8 +35,7 @@ public class JetStream {
 
     private static final Map<String, String> STALE = Map.of("Penstock-Consistency", "stale");
 
-    @Inject
-    Broker broker;
+    private final Broker broker;
 
     /** A stored message comes as one base64 string, which may be longer than Jackson allows by default. */
     private final ObjectMapper json = new ObjectMapper(JsonFactory.builder()
@@ -45,6 +43,10 @@ public class JetStream {
                     .maxStringLength(Integer.MAX_VALUE)
                     .build())
             .build());
+
+    JetStream(Broker broker) {
+        this.broker = broker;
+    }
 
     public JsonNode call(String accountId, String api, JsonNode body) {
         byte[] payload = body == null ? new byte[0] : body.toString().getBytes(StandardCharsets.UTF_8);

@@ -35,8 +35,8 @@ class StreamSubjectsTest {
     private int scannedPerPage = Integer.MAX_VALUE;
     private int subjectsSent;
     private Instant now = Instant.EPOCH;
-    private final StreamSubjects subjects =
-            new StreamSubjects(jetStream(), ((InstantSource) () -> now).withZone(ZoneOffset.UTC));
+    private final StreamSubjects subjects = new StreamSubjects(
+            new JetStream(new TestingPagingBroker()), ((InstantSource) () -> now).withZone(ZoneOffset.UTC));
 
     @Test
     void pageOfALargeStreamCostsOneSmallRequest() {
@@ -125,12 +125,6 @@ class StreamSubjectsTest {
 
     private static String name(int number) {
         return "k" + (1_000_000 + number);
-    }
-
-    private JetStream jetStream() {
-        JetStream jetStream = new JetStream();
-        jetStream.broker = new TestingPagingBroker();
-        return jetStream;
     }
 
     /** One stream with two messages on each stored subject. A filter is {@code >} or one subject. */
