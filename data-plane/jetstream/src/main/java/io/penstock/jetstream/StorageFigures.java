@@ -1,5 +1,7 @@
 package io.penstock.jetstream;
 
+import io.penstock.jetstream.node.Scrubber;
+
 /**
  * How a node's files fare, for monitoring. Sizes in bytes, counts since the start.
  *
@@ -31,14 +33,4 @@ public record StorageFigures(
         long undecided,
         long unmendable,
         long lost,
-        Scrub scrub) {
-    /**
-     * What the daily reading of all files has come to.
-     *
-     * @param runs that came to their end
-     * @param bytes read
-     * @param damaged records and files found damaged
-     * @param endedSeconds when the last one ended, seconds since the epoch; 0 before
-     */
-    public record Scrub(long runs, long bytes, long damaged, long endedSeconds) {}
-}
+        Scrubber.Figures scrub) {}

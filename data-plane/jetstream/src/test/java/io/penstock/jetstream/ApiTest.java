@@ -3,6 +3,7 @@ package io.penstock.jetstream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.consensus.ReplicatedLog;
 import io.penstock.jetstream.TestingNode.Inbox;
 import io.penstock.jetstream.TestingNode.Message;
 import org.junit.jupiter.api.Test;
@@ -298,11 +299,11 @@ class ApiTest {
         node.createStream("S", "\"subjects\":[\"s.>\"]");
         node.createConsumer("S", "c", "\"ack_policy\":\"explicit\"");
         node.publish("s.a", "1");
-        node.log.changeRole(io.penstock.consensus.ReplicatedLog.Role.CANDIDATE);
+        node.solos.forEach(solo -> solo.log().changeRole(ReplicatedLog.Role.CANDIDATE));
         assertThat(node.publish("s.a", "2").at("/error/err_code").asInt()).isEqualTo(10047);
         assertThat(node.api("STREAM.INFO.S", "").at("/state/messages").asInt()).isEqualTo(1);
         assertThat(node.createStream("T", "").at("/error/err_code").asInt()).isEqualTo(10047);
-        node.log.changeRole(io.penstock.consensus.ReplicatedLog.Role.LEADER);
+        node.solos.forEach(solo -> solo.log().changeRole(ReplicatedLog.Role.LEADER));
         node.loop.runAll();
         assertThat(node.publish("s.a", "2").get("seq").asInt()).isEqualTo(2);
         assertThat(node.createStream("T", "").get("error")).isNull();

@@ -199,12 +199,12 @@ class SimulationTest {
             int id = values++;
             node.publish(model.name + ".0", "lost" + id + ".1", batchHeaders(id, 1, false));
             node.publish(model.name + ".1", "lost" + id + ".2", batchHeaders(id, 2, false));
-            node.log.hold();
+            node.logOf(model.name).hold();
             node.send(model.name + ".2", node.inbox().subject, "lost" + id + ".3", batchHeaders(id, 3, true));
             node.loop.runAll();
             long before = machine(model).store().state().lastSequence();
             if (random.nextBoolean()) {
-                node.log.failPending(new java.io.IOException("power lost"), random.nextBoolean());
+                node.logOf(model.name).failPending(new java.io.IOException("power lost"), random.nextBoolean());
             }
             node.crash();
             long last = machine(model).store().state().lastSequence();
@@ -249,8 +249,8 @@ class SimulationTest {
                     model.removed.add(sequence);
                 }
             }
-            node.engine
-                    .context()
+            node.stream(model.name)
+                    .group()
                     .propose(RecordType.MESSAGES_LOST, machine(model).id(), body.toBytes(), Waiter.NOBODY);
             node.loop.runAll();
         }
@@ -330,13 +330,13 @@ class SimulationTest {
 
         /** The node dies while entries are on their way: they may be in the log or not, nobody was told. */
         private void crashInFlight(Model model) {
-            node.log.hold();
+            node.logOf(model.name).hold();
             for (int i = 0; i < 3; i++) {
                 node.send(model.name + ".0", node.inbox().subject, "lost" + values++);
             }
             node.loop.runAll();
             if (random.nextBoolean()) {
-                node.log.failPending(new java.io.IOException("power lost"), true);
+                node.logOf(model.name).failPending(new java.io.IOException("power lost"), true);
             }
             node.crash();
             model.highest =
@@ -475,14 +475,12 @@ class SimulationTest {
                 }
             }
             node.loop.advance(SECOND);
-            long hash = node.engine.streams().stateHash();
+            List<Long> hash = node.stateHashes();
             node.crash();
-            assertThat(node.engine.streams().stateHash())
-                    .as("state after replay")
-                    .isEqualTo(hash);
+            assertThat(node.stateHashes()).as("state after replay").isEqualTo(hash);
             node.checkpoint();
             node.crash();
-            assertThat(node.engine.streams().stateHash())
+            assertThat(node.stateHashes())
                     .as("state after checkpoint and replay")
                     .isEqualTo(hash);
             for (Model model : models.values()) {

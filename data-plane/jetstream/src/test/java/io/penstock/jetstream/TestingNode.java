@@ -105,6 +105,16 @@ final class TestingNode {
         return this;
     }
 
+    /** The log of the stream of this name. */
+    TestingLog logOf(String stream) {
+        return (TestingLog) stream(stream).group().log();
+    }
+
+    /** The digests of the streams of all logs. */
+    List<Long> stateHashes() {
+        return groups().stream().map(group -> group.streams().stateHash()).toList();
+    }
+
     List<HostedGroup> groups() {
         return hosts.groups().solo().all();
     }

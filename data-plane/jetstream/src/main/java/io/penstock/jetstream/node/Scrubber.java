@@ -1,6 +1,5 @@
 package io.penstock.jetstream.node;
 
-import io.penstock.jetstream.StorageFigures;
 import io.penstock.storage.store.StoreDirectory;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -95,8 +94,8 @@ public final class Scrubber {
         pauses.rest(FILE_NANOS + count * 1_000_000_000L / PACE);
     }
 
-    public StorageFigures.Scrub figures() {
-        return new StorageFigures.Scrub(runs.get(), bytes.get(), damaged.get(), endedSeconds.get());
+    public Figures figures() {
+        return new Figures(runs.get(), bytes.get(), damaged.get(), endedSeconds.get());
     }
 
     /** Ends it soon. */
@@ -126,4 +125,14 @@ public final class Scrubber {
             LockSupport.unpark(resting);
         }
     }
+
+    /**
+     * What the daily reading of all files has come to.
+     *
+     * @param runs that came to their end
+     * @param bytes read
+     * @param damaged records and files found damaged
+     * @param endedSeconds when the last one ended, seconds since the epoch; 0 before
+     */
+    public record Figures(long runs, long bytes, long damaged, long endedSeconds) {}
 }

@@ -2,7 +2,6 @@ package io.penstock.jetstream.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.penstock.jetstream.StorageFigures;
 import io.penstock.jetstream.node.Scrubber.Pauses;
 import io.penstock.storage.StorageMetrics;
 import io.penstock.storage.StreamStore;
@@ -64,7 +63,7 @@ class ScrubberTest {
         time.end = 3 * DAY + DAY / 2;
         scrubber.run();
 
-        StorageFigures.Scrub figures = scrubber.figures();
+        Scrubber.Figures figures = scrubber.figures();
         assertThat(figures.runs()).isEqualTo(4);
         assertThat(figures.damaged()).isZero();
         assertThat(figures.bytes()).isGreaterThan(4 * 200 * 30);
