@@ -24,8 +24,12 @@ final class TestingServer implements AutoCloseable {
     private int inboxes;
 
     TestingServer(Disk disk) {
+        this(disk, TestingLoops.GROUP_LOOPS);
+    }
+
+    TestingServer(Disk disk, int loops) {
         jetStream = JetStream.start(
-                JetStreamOptions.builder(STORE, "n1").disk(disk).build(),
+                JetStreamOptions.builder(STORE, "n1").disk(disk).loops(loops).build(),
                 listener -> listener.accountEnabled("A", client, TestingNode.UNLIMITED));
         // Waits for the loop, which has enabled the account by then.
         jetStream.sums();

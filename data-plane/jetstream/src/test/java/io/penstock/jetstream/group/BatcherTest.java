@@ -5,6 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.penstock.consensus.ReplicatedLog;
 import io.penstock.consensus.TestingGroupLoop;
 import io.penstock.consensus.TestingLog;
+import io.penstock.protocol.binary.ByteReader;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class BatcherTest {
@@ -31,6 +36,42 @@ class BatcherTest {
         assertThat(asyncEntries(ASYNC, FORCED)).isZero();
     }
 
+    @Test
+    void aRecordDoesNotWaitBehindTheBacklogOfAnotherAccount() {
+        TestingGroupLoop loop = new TestingGroupLoop();
+        TestingLog log = new TestingLog(loop);
+        Batcher batcher = new Batcher(loop, log);
+        List<String> order = new ArrayList<>();
+        log.start(
+                new TestingIdleMachine() {
+                    @Override
+                    public void apply(long index, long timestampNanos, byte[] entry, int length, Object attachment) {
+                        ByteReader in = new ByteReader(entry, 0, length);
+                        while (in.hasMore()) {
+                            order.add(in.text());
+                        }
+                        List<Runnable> released = new ArrayList<>();
+                        batcher.settled((Batcher.Entry) attachment, released);
+                        released.forEach(Runnable::run);
+                        batcher.pump();
+                    }
+                },
+                0);
+        List<String> backlog = IntStream.range(0, 20_000).mapToObj(i -> "a" + i).toList();
+        backlog.forEach(record -> batcher.add("A", record.getBytes(StandardCharsets.UTF_8), FORCED));
+        batcher.afterPending("A", () -> order.add("after A"));
+        batcher.add("B", "b".getBytes(StandardCharsets.UTF_8), FORCED);
+        batcher.afterPending("B", () -> order.add("after B"));
+        batcher.pump();
+        loop.runAll();
+
+        assertThat(order.indexOf("b")).isBetween(0, 200);
+        assertThat(order.indexOf("after B")).isEqualTo(1_000);
+        assertThat(order).filteredOn(record -> record.matches("a[0-9]+")).isEqualTo(backlog);
+        assertThat(order).last().isEqualTo("after A");
+        assertThat(batcher.idle()).isTrue();
+    }
+
     private static int asyncEntries(Waiter... records) {
         TestingGroupLoop loop = new TestingGroupLoop();
         TestingLog log = new TestingLog(loop);
@@ -43,7 +84,7 @@ class BatcherTest {
         return log.asyncProposals();
     }
 
-    private static final class TestingIdleMachine implements ReplicatedLog.StateMachine {
+    private static class TestingIdleMachine implements ReplicatedLog.StateMachine {
         @Override
         public void apply(long index, long timestampNanos, byte[] entry, int length, Object attachment) {}
 
