@@ -16,7 +16,7 @@ import (
 	"testing"
 )
 
-// The tests of this file need no stack. See docs/release-fixtures.md.
+// The tests of this file need no stack. See docs/internals/release-fixtures.md.
 
 func released(t *testing.T, name string) []byte {
 	t.Helper()

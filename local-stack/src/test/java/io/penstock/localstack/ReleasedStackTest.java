@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Starts the present programs on the databases, key files, resolver folder and store that a release wrote:
- * docs/release-fixtures.md. API tokens need no identity provider, so none is started.
+ * docs/internals/release-fixtures.md. API tokens need no identity provider, so none is started.
  */
 @Tag("e2e")
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)

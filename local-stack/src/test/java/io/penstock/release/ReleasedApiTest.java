@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A client of the released OpenAPI document works with the present one: docs/release-fixtures.md. */
+/** A client of the released OpenAPI document works with the present one: docs/internals/release-fixtures.md. */
 class ReleasedApiTest {
     private static final ObjectMapper JSON = new ObjectMapper();
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Opens the stores and the backup that a release wrote and compares them with its answers: docs/release-fixtures.md. */
+/** Opens the stores and the backup that a release wrote and compares them with its answers: docs/internals/release-fixtures.md. */
 @Tag("wire")
 @SuppressWarnings("try") // Closing a jnats connection may throw InterruptedException.
 class ReleasedStoresWireTest {

@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
 
 /**
  * Reads the configuration language: a superset of JSON with comments, bare words, sizes, variables and includes
- * (docs/server.md describes it). Stops at the first syntax error.
+ * (docs/reference/configuration.md describes it). Stops at the first syntax error.
  */
 public final class ConfigParser {
     private static final int MAX_INCLUDE_DEPTH = 32;
