@@ -115,7 +115,8 @@ final class StatsReport {
         if (detail != Detail.SUMS) {
             current = stream;
             described = new ArrayList<>();
-            consumers = detail == Detail.CONSUMERS ? stream.consumers().iterator() : Collections.emptyIterator();
+            consumers =
+                    detail == Detail.CONSUMERS ? stream.ledConsumers().all().iterator() : Collections.emptyIterator();
             byAccount
                     .computeIfAbsent(stream.account().name(), absent -> new ArrayList<>())
                     .add(new JetStreamStats.StreamStats(Views.stream(stream, true, true, null, null), described));

@@ -6,6 +6,7 @@ import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.quota.Count;
 import io.penstock.jetstream.quota.Quota;
 import io.penstock.jetstream.quota.QuotaKey;
+import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -45,7 +46,7 @@ public final class AccountQuotas {
         public Waiter until(Waiter waiter) {
             return new Waiter() {
                 @Override
-                public void applied(Object result) {
+                public void applied(ApplyResult result) {
                     release();
                     waiter.applied(result);
                 }

@@ -22,6 +22,11 @@ public interface Assignments {
      */
     long appliedIndex();
 
+    /** Whether a node is this one, or is linked to it with version 2 or later of the peer protocol. */
+    default boolean upToDate(String node) {
+        return false;
+    }
+
     /**
      * Asks whoever leads the metadata how far it is.
      *

@@ -3,8 +3,8 @@ package io.penstock.jetstream.backup;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.loop.LoopContext;
+import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
-import io.penstock.jetstream.state.StreamSet;
 import io.penstock.protocol.jetstream.JsException;
 
 /**
@@ -25,7 +25,7 @@ public record RestoreEnd(RestoreTarget target, RestoreTarget.Outcome outcome, Ru
         }
         Waiter waiter = new Waiter() {
             @Override
-            public void applied(Object result) {
+            public void applied(ApplyResult result) {
                 control.loop().execute(() -> ended(result));
             }
 
@@ -43,8 +43,8 @@ public record RestoreEnd(RestoreTarget target, RestoreTarget.Outcome outcome, Ru
                         group.propose(RecordType.IMPORT_END, restored.stream().id(), restored.end(), waiter));
     }
 
-    private void ended(Object result) {
-        if (result instanceof StreamSet.Refused refused) {
+    private void ended(ApplyResult result) {
+        if (result instanceof ApplyResult.Refused refused) {
             free.run();
             outcome.refused(refused.error());
         } else {

@@ -6,10 +6,10 @@ import io.penstock.jetstream.account.AccountQuotas;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.loop.LoopContext;
+import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.RestoredStream;
 import io.penstock.jetstream.state.StreamMachine;
-import io.penstock.jetstream.state.StreamSet;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -233,8 +233,8 @@ final class RestoreRun {
         onLoop(group.loopContext(), done -> {
             writable().propose(RecordType.STREAM_CREATE, 0, body, new Waiter() {
                 @Override
-                public void applied(Object result) {
-                    if (result instanceof StreamMachine machine) {
+                public void applied(ApplyResult result) {
+                    if (result instanceof ApplyResult.Stream(StreamMachine machine)) {
                         hidden = machine;
                         done.complete(null);
                     } else {
@@ -250,8 +250,8 @@ final class RestoreRun {
         });
     }
 
-    private static IOException failure(Object result) {
-        return result instanceof StreamSet.Refused refused
+    private static IOException failure(ApplyResult result) {
+        return result instanceof ApplyResult.Refused refused
                 ? new RefusedException(refused.error())
                 : new IOException("the log took it for nothing: " + result);
     }
@@ -291,8 +291,8 @@ final class RestoreRun {
         group.loop().execute(() -> {
             Waiter waiter = new Waiter() {
                 @Override
-                public void applied(Object result) {
-                    if (!Boolean.TRUE.equals(result)) {
+                public void applied(ApplyResult result) {
+                    if (result != ApplyResult.Status.DONE) {
                         broken.completeExceptionally(failure(result));
                     }
                     free.release();
@@ -307,7 +307,7 @@ final class RestoreRun {
             try {
                 writable().propose(RecordType.IMPORT, hidden.id(), body, waiter);
             } catch (JsException e) {
-                waiter.applied(new StreamSet.Refused(e.error()));
+                waiter.applied(new ApplyResult.Refused(e.error()));
             }
         });
     }

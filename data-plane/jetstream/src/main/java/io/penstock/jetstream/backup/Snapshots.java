@@ -60,6 +60,7 @@ public final class Snapshots {
         byte[] state = JetStreamJson.write(show.apply(frozen, consumers));
         head.add(new ArchiveEntry(ArchiveEntry.STATE, now, 0, 0, state));
         if (!request.noConsumers()) {
+            machine.finishWork();
             machine.consumers().forEach(c -> head.add(ConsumerEntry.write(known(stream, c), now)));
         }
         StreamStateInfo shown = show.apply(frozen, machine.consumers().size());

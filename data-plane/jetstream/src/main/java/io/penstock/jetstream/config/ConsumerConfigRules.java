@@ -1,7 +1,7 @@
 package io.penstock.jetstream.config;
 
 import io.penstock.broker.internal.JetStreamLimits;
-import io.penstock.jetstream.state.ConsumerRules;
+import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerConfig;

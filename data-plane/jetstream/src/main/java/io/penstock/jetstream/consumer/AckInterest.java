@@ -1,40 +1,83 @@
 package io.penstock.jetstream.consumer;
 
 import io.penstock.broker.internal.InboundMessage;
+import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalHandler;
-import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.account.Interest;
 import io.penstock.jetstream.account.Messages;
-import io.penstock.protocol.jetstream.AckPolicy;
+import io.penstock.protocol.Subjects;
 import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The subjects on which a consumer takes acknowledgements. Each consumer subscribes for itself, so that an acknowledgement
- * that no consumer takes is answered with "no responders".
+ * The subscriptions on which the consumers of one stream take acknowledgements. They cover every consumer name, so an
+ * acknowledgement that no consumer takes is answered with "no responders" from here.
  */
 final class AckInterest {
-    private AckInterest() {}
+    private static final String PREFIX = "$JS.ACK.";
 
-    static Map<String, InternalHandler> of(AccountContext account, ConsumerLeader consumer) {
-        Map<String, InternalHandler> wanted = new TreeMap<>();
-        InternalHandler handler = message -> take(account, consumer, message);
-        if (consumer.config().ackPolicy() != AckPolicy.NONE) {
-            wanted.put("$JS.ACK." + consumer.subjectNames() + ".*.*.*.*.>", handler);
-            if (!account.loopContext().clustered()) {
-                // The form with a domain and an account hash.
-                wanted.put("$JS.ACK.*.*." + consumer.subjectNames() + ".*.*.*.*.>", handler);
-            }
-        }
-        return wanted;
+    /** Where an acknowledgement goes; on the loop. */
+    interface Receiver {
+        /** Whether there is such a consumer and it takes acknowledgements. */
+        boolean takes(String consumer);
+
+        void acknowledge(String consumer, AckSubject ack, String reply, byte[] body);
     }
 
-    /** On the sender's event loop. One consumer's patterns can match the other form of another consumer's subject. */
-    private static void take(AccountContext account, ConsumerLeader consumer, InboundMessage message) {
-        AckSubject ack = AckSubject.parse(message.subject());
-        if (ack != null && consumer.subjectNames().equals(ack.stream() + "." + ack.consumer())) {
-            String reply = message.reply();
-            byte[] body = Messages.payload(message);
-            account.loopContext().loop().execute(() -> consumer.acknowledge(ack, reply, body));
+    private final ConsumerContext context;
+    private final Receiver receiver;
+    private final Interest interest;
+    private final String stream;
+    private boolean subscribed;
+
+    AckInterest(ConsumerContext context, Receiver receiver) {
+        this.context = context;
+        this.receiver = receiver;
+        this.interest = new Interest(context.account());
+        this.stream = Subjects.fromUtf8(context.streamName());
+    }
+
+    void subscribe(boolean wanted) {
+        if (wanted == subscribed) {
+            return;
+        }
+        subscribed = wanted;
+        Map<String, InternalHandler> patterns = new TreeMap<>();
+        if (wanted) {
+            patterns.put(PREFIX + stream + ".*.*.*.*.*.>", message -> receive(message, false));
+        }
+        if (wanted && !context.group().clustered()) {
+            // The form with a domain and an account hash.
+            patterns.put(PREFIX + "*.*." + stream + ".*.*.*.*.*.>", message -> receive(message, true));
+        }
+        interest.only(patterns);
+    }
+
+    /** On the publisher's event loop. */
+    private void receive(InboundMessage message, boolean longForm) {
+        String subject = message.subject();
+        AckSubject ack = AckSubject.parse(subject);
+        if (ack != null && (ack.longForm() != longForm || !ack.stream().equals(stream))) {
+            // It matches by chance, and belongs to another subscription.
+            return;
+        }
+        String reply = message.reply();
+        byte[] body = Messages.payload(message);
+        context.loop().execute(() -> {
+            String consumer = Subjects.toUtf8(ack == null ? subject.split("\\.")[longForm ? 5 : 3] : ack.consumer());
+            if (!receiver.takes(consumer)) {
+                noResponders(subject, reply);
+            } else if (ack != null) {
+                receiver.acknowledge(consumer, ack, reply, body);
+            }
+        });
+    }
+
+    private void noResponders(String subject, String reply) {
+        InternalClient client = context.account().client();
+        if (reply != null && client != null) {
+            client.noResponders(subject, reply);
+            context.group().loopContext().touched(client);
         }
     }
 }

@@ -1,8 +1,5 @@
 package io.penstock.jetstream.consumer;
 
-import io.penstock.jetstream.account.AccountContext;
-import io.penstock.jetstream.group.GroupContext;
-import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.PendingSet;
 import java.util.Random;
@@ -21,21 +18,19 @@ final class AckSampler {
         return percent >= 100 || random.nextInt(100) < percent;
     }
 
-    /** Reports the acknowledgement of this entry when it is picked. */
-    static void report(
-            GroupContext engine,
-            AccountContext account,
-            String stream,
-            ConsumerState consumer,
-            PendingSet.Entry entry) {
-        if (!picks(consumer.config().sampleFreq(), engine.random())) {
+    /** Reports the acknowledgement of a message when it is pending and picked. */
+    static void report(ConsumerContext context, ConsumerState consumer, long sequence) {
+        String frequency = consumer.config().sampleFreq();
+        PendingSet.Entry entry = frequency.isEmpty() ? null : consumer.pending().get(sequence);
+        if (entry == null || !picks(frequency, context.group().random())) {
             return;
         }
-        long sent = entry.deadline() - StreamMachine.consumerWait(consumer, entry.deliveries());
-        long taken = engine.loop().steady() - sent;
-        account.advisories()
+        long sent = entry.deadline() - consumer.ackWait(entry.deliveries());
+        long taken = context.loop().steady() - sent;
+        context.account()
+                .advisories()
                 .acked(
-                        stream,
+                        context.streamName(),
                         consumer.name(),
                         entry.consumerSequence(),
                         entry.streamSequence(),

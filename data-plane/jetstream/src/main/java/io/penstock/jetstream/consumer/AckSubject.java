@@ -4,12 +4,13 @@ package io.penstock.jetstream.consumer;
  * The subject an acknowledgement is published to: {@code $JS.ACK.<stream>.<consumer>.<deliveries>.<stream
  * sequence>.<consumer sequence>.<time>.<pending>}, or with domain and account hash before the stream.
  */
-public record AckSubject(String stream, String consumer, long deliveries, long streamSequence, long consumerSequence) {
+record AckSubject(
+        String stream, String consumer, long deliveries, long streamSequence, long consumerSequence, boolean longForm) {
     private static final int SHORT_TOKENS = 9;
     private static final int LONG_TOKENS = 11;
 
     /** Reads a subject; null when it is not of this form. */
-    public static AckSubject parse(String subject) {
+    static AckSubject parse(String subject) {
         int tokens = 1;
         for (int i = 0; i < subject.length(); i++) {
             if (subject.charAt(i) == '.') {
@@ -40,7 +41,8 @@ public record AckSubject(String stream, String consumer, long deliveries, long s
                 subject.substring(streamEnd + 1, consumerEnd),
                 deliveries,
                 streamSequence,
-                consumerSequence);
+                consumerSequence,
+                tokens >= LONG_TOKENS);
     }
 
     private static long number(String text, int from, int to) {

@@ -3,16 +3,12 @@ package io.penstock.jetstream.consumer;
 import io.penstock.jetstream.group.GroupContext;
 
 /** What the consumers of one group share on its leader. */
-public record ConsumerGroup(GroupContext context, Dispatcher dispatcher, ProgressLog progress) {
+public record ConsumerGroup(GroupContext context, Dispatcher dispatcher, ProgressLog progress, ColdReads coldReads) {
     public ConsumerGroup(GroupContext context) {
         this(
                 context,
                 new Dispatcher(context.loop(), context.log(), context.loopContext()::soon),
-                new ProgressLog(context.loop(), context.loopContext()::soon));
-    }
-
-    void forget(ConsumerLeader consumer) {
-        dispatcher.forget(consumer);
-        progress.forget(consumer);
+                new ProgressLog(context.loop(), context.loopContext()::soon),
+                new ColdReads(context.loopContext()));
     }
 }

@@ -1,491 +1,253 @@
 package io.penstock.jetstream.consumer;
 
-import io.penstock.jetstream.account.AccountContext;
-import io.penstock.jetstream.account.Interest;
-import io.penstock.jetstream.group.GroupContext;
-import io.penstock.jetstream.state.RecordType;
-import io.penstock.jetstream.state.StreamMachine;
-import io.penstock.jetstream.state.StreamSet;
-import io.penstock.jetstream.state.consumer.ConsumerOps;
+import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.state.consumer.ConsumerState;
-import io.penstock.jetstream.state.consumer.PendingSet;
-import io.penstock.jetstream.state.header.Headers;
-import io.penstock.protocol.Subjects;
-import io.penstock.protocol.binary.ByteWriter;
-import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.GoTime;
-import io.penstock.storage.StoredMessage;
-import java.util.ArrayList;
-import java.util.List;
+import io.penstock.protocol.jetstream.ReplayPolicy;
+import java.util.function.Consumer;
 
 /**
- * One consumer on the leader: hands messages out and takes acknowledgements in. Works on a copy of the consumer's state
- * that runs ahead of the log; what it does to the copy it writes into {@link ConsumerOps}, which the log carries later.
- * Owned by the loop.
+ * One active consumer on the leader. It joins the copy of its state that runs ahead of the log, the delivery of messages
+ * and the processing of acknowledgements. For an idle consumer, {@link LedConsumers} answers with one that is not started
+ * and only shows the state. Owned by the loop.
  */
 public final class ConsumerLeader {
-    /** Messages handed out in one turn, so that one consumer does not hold up the others. */
-    private static final int PER_TURN = 256;
+    /** Heap of an active consumer without pending messages and requests. */
+    static final int FIXED_BYTES = 1_500;
 
-    private static final long OPS_BYTES = 32 << 10;
+    /** A consumer keeps its leader for at least this long after its last use. */
+    private static final long IDLE_NANOS = 5_000_000_000L;
 
-    private final GroupContext engine;
-    private final ConsumerGroup shared;
-    private final ConsumedStream stream;
-    private final AccountContext account;
-    private final ConsumerOps ops = new ConsumerOps();
-    private final RedeliveryQueue redeliveries = new RedeliveryQueue();
-    private final Interest acks;
-    private final String subjectNames;
+    private final ConsumerContext context;
+    private final ProgressWriter progress;
+    private final AckProcessor acks;
+    private final Delivery delivery;
+    private final Dispatcher.Task task = new Turn();
 
-    private ConsumerState live;
-
-    /** Whether the machine keeps track of progress; a consumer in memory has only this runtime. */
-    private final boolean tracked;
-
-    /** Exactly one of these two is set while the consumer is started. */
-    private PullQueue pulls;
-
-    private PushDelivery push;
     private boolean started;
+    private GroupLoop.Timer pause;
+    private GroupLoop.Timer idleCheck;
+    private long charged;
 
-    /** Acknowledgements to answer once the progress of now is in the log. */
-    private List<String> ackReplies = new ArrayList<>();
+    /** When the last request or acknowledgement came, by the steady clock. */
+    private long lastUsed = Long.MIN_VALUE;
 
-    private final PendingCount undelivered;
+    /** When the count of undelivered messages was last asked for; it is worth keeping for the next time. */
+    private long lastCounted = Long.MIN_VALUE;
 
-    private final ConsumerTimers timers;
-    private final ReplayPace pace = new ReplayPace();
+    private final class Turn implements Dispatcher.Task {
+        @Override
+        public String account() {
+            return context.account().name();
+        }
 
-    public ConsumerLeader(ConsumerGroup shared, ConsumedStream stream, ConsumerState committed) {
-        this.shared = shared;
-        this.engine = shared.context();
-        this.stream = stream;
-        this.account = stream.account();
-        this.acks = new Interest(account);
-        this.live = ahead(engine, committed);
-        this.undelivered = new PendingCount(stream.machine().store());
-        this.timers = new ConsumerTimers(this, account);
-        this.tracked = stream.machine().tracks(committed);
-        this.subjectNames =
-                Subjects.fromUtf8(stream.machine().config().name()) + "." + Subjects.fromUtf8(committed.name());
+        @Override
+        public String name() {
+            return delivery.subjectNames();
+        }
+
+        @Override
+        public void run(Allowance allowance) {
+            acks.dropPurged(allowance);
+            if (!context.held().getAsBoolean() && !context.account().suspended()) {
+                delivery.pump(allowance);
+            }
+            if (!allowance.remains()) {
+                wake();
+            }
+            chargeMemory();
+        }
+    }
+
+    ConsumerLeader(ConsumerContext context, ConsumerState committed) {
+        this.context = context;
+        this.progress = new ProgressWriter(context, committed);
+        this.acks = new AckProcessor(context, progress, this::wake);
+        this.delivery = new Delivery(context, progress, acks, this::wake);
     }
 
     // --- life -----------------------------------------------------------------------------------------------------
 
-    public void start() {
-        if (started) {
-            return;
-        }
-        started = true;
-        acks.only(AckInterest.of(account, this));
-        timers.used();
-        pace.begin(config().replayPolicy(), stream.machine().store().state().lastSequence());
-        if (config().deliverSubject().isEmpty()) {
-            pulls = new PullQueue(this, account, engine.loop());
-        } else {
-            push = new PushDelivery(this, engine, account);
-            push.start();
-        }
-        timers.start();
-        wake();
-    }
-
-    public void stop(String reason) {
+    /** @param idle is told when the consumer needs its leader no more */
+    void start(Consumer<ConsumerLeader> idle) {
         if (!started) {
-            return;
-        }
-        started = false;
-        acks.none();
-        if (pulls != null) {
-            pulls.close(reason);
-            pulls = null;
-        }
-        if (push != null) {
-            push.stop();
-            push = null;
-        }
-        timers.stop();
-        shared.forget(this);
-    }
-
-    /** The configuration changed. */
-    public void reconfigured(ConsumerConfig next) {
-        ConsumerConfig before = live.config();
-        live.configure(next);
-        undelivered.forget();
-        if (!started) {
-            return;
-        }
-        if (push != null && !before.deliverSubject().equals(next.deliverSubject())) {
-            push.stop();
-            push = new PushDelivery(this, engine, account);
-            push.start();
-        }
-        timers.start();
-        wake();
-    }
-
-    /**
-     * A copy that may run ahead of the log. Its deadlines are by this node's steady clock: a wall clock set wrong for a
-     * moment must not hold up redeliveries once it is right again.
-     */
-    private static ConsumerState ahead(GroupContext engine, ConsumerState committed) {
-        ConsumerState copy = committed.copy();
-        copy.pending().shiftDeadlines(engine.loop().steady() - engine.logTime());
-        return copy;
-    }
-
-    /** The consumer was set back. */
-    public void reset(ConsumerState committed) {
-        live = ahead(engine, committed);
-        redeliveries.clear();
-        ops.take();
-        undelivered.forget();
-        wake();
-    }
-
-    /** Goes back to what the log has: what ran ahead of it did not get there. */
-    public void resync(ConsumerState committed) {
-        reset(committed);
-        ackReplies.clear();
-        timers.rescan();
-    }
-
-    /** Sets the timers again: the stream rests no more, or a suspension of the account began or ended. */
-    public void resume() {
-        if (started) {
-            timers.start();
-            wake();
+            started = true;
+            delivery.start();
+            resume();
+            chargeMemory();
+            watchIdle(idle);
         }
     }
 
-    // --- the stream tells -------------------------------------------------------------------------------------
-
-    public boolean wantsSubject(long sequence) {
-        return sequence > live.deliveredStream() && !live.filter().isAll() && undelivered.known();
-    }
-
-    public void stored(long sequence, String subject) {
-        if (live.filter().matches(subject)) {
-            undelivered.stored(live, sequence);
-            wake();
-        }
-    }
-
-    public void removed(long sequence, String subject) {
-        if (sequence > live.deliveredStream()) {
-            undelivered.removed(live, sequence, subject);
-        } else {
-            PendingSet.Entry entry = live.pending().get(sequence);
-            if (entry != null) {
-                terminate(entry, "Unacknowledged message was deleted");
-            }
-        }
-    }
-
-    public void purged() {
-        undelivered.forget();
-        List<PendingSet.Entry> lost = new ArrayList<>();
-        for (PendingSet.Entry e = live.pending().first(); e != null; e = e.next()) {
-            if (stream.machine().store().subjectOf(e.streamSequence()) == null) {
-                lost.add(e);
-            }
-        }
-        lost.forEach(e -> terminate(e, "Unacknowledged message was deleted"));
-        wake();
-    }
-
-    // --- handing out ------------------------------------------------------------------------------------------
-
-    /** Lets the consumer look for something to hand out before the turn ends. */
-    void wake() {
-        if (started) {
-            shared.dispatcher().ready(this);
-        }
-    }
-
-    void pump() {
-        for (int i = 0; i < PER_TURN; i++) {
-            if (!started || stream.held() || account.suspended() || !hasReceiver()) {
-                return;
-            }
-            PendingSet.Entry again = nextRedelivery();
-            StoredMessage message =
-                    again == null ? nextNew() : stream.machine().store().load(again.streamSequence());
-            if (message == null) {
-                if (pulls != null && (paused() || !stalled())) {
-                    pulls.atEnd();
-                }
-                return;
-            }
-            if (!send(message, again)) {
-                return;
-            }
-        }
-        wake();
-    }
-
-    private boolean hasReceiver() {
-        return pulls != null ? !pulls.isEmpty() : push.open(engine.loop().steady());
-    }
-
-    /** The next message to hand out again: pending, held, and not delivered too often. */
-    private PendingSet.Entry nextRedelivery() {
-        if (redeliveries.isEmpty() || paused()) {
-            return null;
-        }
-        for (PendingSet.Entry e = redeliveries.peek(live.pending()); e != null; e = redeliveries.peek(live.pending())) {
-            if (exhausted(e)) {
-                redeliveries.remove(e);
-                giveUp(e);
-            } else if (stream.machine().store().load(e.streamSequence()) == null) {
-                redeliveries.remove(e);
-                terminate(e, "Message deleted by stream limits");
+    private void watchIdle(Consumer<ConsumerLeader> idle) {
+        idleCheck = context.loop().schedule(IDLE_NANOS, () -> {
+            long now = context.loop().steady();
+            if (Math.max(lastCounted, usedUntil(now)) <= now - IDLE_NANOS && settled()) {
+                idle.accept(this);
             } else {
-                return e;
-            }
-        }
-        return null;
-    }
-
-    private StoredMessage nextNew() {
-        if (paused() || stalled() || pace.waits(engine.loop().steady())) {
-            return null;
-        }
-        while (live.inInitial()) {
-            long sequence = live.nextInitial();
-            StoredMessage message = stream.machine().store().load(sequence);
-            if (message != null) {
-                return message;
-            }
-            long distance = sequence - live.deliveredStream();
-            live.skipTo(sequence);
-            note(() -> ops.skip(distance));
-        }
-        StoredMessage message = stream.machine().store().next(live.filter(), live.nextSequence());
-        return message == null || waitForReplay(message) ? null : message;
-    }
-
-    private boolean stalled() {
-        return config().ackPolicy() != AckPolicy.NONE
-                && config().maxAckPending() > 0
-                && live.pending().size() >= config().maxAckPending();
-    }
-
-    private boolean waitForReplay(StoredMessage message) {
-        long delay = pace.delay(message, engine.loop().steady());
-        if (delay > 0) {
-            engine.loop().schedule(delay, this::wake);
-        }
-        return delay > 0;
-    }
-
-    private boolean send(StoredMessage message, PendingSet.Entry again) {
-        int deliveries = again == null ? 1 : again.deliveries() + 1;
-        long pending = Math.max(0, again == null ? numPending() - 1 : numPending());
-        Outgoing out = Outgoing.of(
-                message, subjectNames, deliveries, live.deliveredConsumer() + 1, pending, config().headersOnly());
-        long size = out.size();
-        long now = engine.loop().steady();
-        if (push != null) {
-            if (!out.deliver(account, push.subject())) {
-                push.lostInterest();
-                return false;
-            }
-            delivered(message, again, now);
-            push.sent(size, now);
-            return true;
-        }
-        for (PullWaiter waiter = pulls.next(size, now); waiter != null; waiter = pulls.next(size, now)) {
-            if (out.deliver(account, waiter.reply())) {
-                delivered(message, again, now);
-                pulls.sent(waiter, size, now);
-                return true;
-            }
-            pulls.gone(waiter);
-        }
-        return false;
-    }
-
-    private void delivered(StoredMessage message, PendingSet.Entry again, long now) {
-        long sequence = message.sequence();
-        if (again != null) {
-            redeliveries.remove(again);
-            long deadline = now + StreamMachine.consumerWait(live, again.deliveries() + 1);
-            live.redeliver(sequence, engine.loop().now(), deadline);
-            note(() -> ops.redeliver(sequence));
-            timers.watch(deadline);
-            return;
-        }
-        long distance = sequence - live.deliveredStream();
-        long deadline = now + StreamMachine.consumerWait(live, 1);
-        live.deliver(sequence, engine.loop().now(), deadline);
-        note(() -> ops.deliver(distance));
-        undelivered.delivered();
-        if (config().ackPolicy() != AckPolicy.NONE) {
-            timers.watch(deadline);
-        }
-        pace.sent(message);
-    }
-
-    /** A status message that shows the receiver how far the consumer has come. */
-    byte[] idleHeartbeat(String more) {
-        return Headers.status(
-                "100 Idle Heartbeat",
-                "Nats-Last-Consumer: " + live.deliveredConsumer() + "\r\nNats-Last-Stream: " + live.deliveredStream()
-                        + "\r\n" + more);
-    }
-
-    // --- acknowledgements -------------------------------------------------------------------------------------
-
-    /** Takes an acknowledgement in. */
-    public void acknowledge(AckSubject ack, String reply, byte[] body) {
-        if (!started || stream.held()) {
-            return;
-        }
-        timers.used();
-        if (ack.streamSequence() > live.deliveredStream()) {
-            // Delivered by a life of this server that did not get to write it down: it will be delivered again.
-            // An answer would promise that it is not.
-            return;
-        }
-        AckBody kind = AckBody.parse(body);
-        switch (kind.kind()) {
-            case ACK, NEXT -> ack(ack);
-            case NAK -> nak(ack, kind);
-            case PROGRESS -> inProgress(ack);
-            case TERM -> term(ack, kind.argument());
-            case UNKNOWN -> {}
-        }
-        if (reply == null) {
-            return;
-        }
-        if (kind.kind() == AckBody.Kind.NEXT) {
-            pull(reply, kind.rest());
-        } else if (!tracked) {
-            account.send(reply, null, Headers.NONE, Headers.NONE);
-        } else {
-            // The answer promises that the acknowledgement outlives a crash, so it waits for the log.
-            ackReplies.add(reply);
-            shared.progress().of(this, true);
-        }
-    }
-
-    private void ack(AckSubject ack) {
-        long sequence = ack.streamSequence();
-        PendingSet.Entry entry = live.pending().get(sequence);
-        if (entry != null) {
-            AckSampler.report(engine, account, streamName(), live, entry);
-        }
-        long now = engine.loop().now();
-        if (config().ackPolicy() == AckPolicy.ALL) {
-            live.ackAll(sequence, now, s -> {});
-            note(() -> ops.ackAll(sequence));
-        } else if (live.ack(sequence, now)) {
-            note(() -> ops.ack(sequence));
-        } else {
-            return;
-        }
-        wake();
-    }
-
-    private void nak(AckSubject ack, AckBody body) {
-        PendingSet.Entry entry = live.pending().get(ack.streamSequence());
-        if (entry == null) {
-            return;
-        }
-        account.advisories()
-                .naked(streamName(), name(), ack.consumerSequence(), ack.streamSequence(), ack.deliveries());
-        if (body.delayNanos() > 0) {
-            entry.queued(false);
-            defer(entry, body.delayNanos());
-        } else {
-            redeliveries.add(entry);
-            // A new leader is to know that it is due.
-            long sequence = entry.streamSequence();
-            note(() -> ops.defer(sequence, 0));
-        }
-        wake();
-    }
-
-    private void defer(PendingSet.Entry entry, long nanos) {
-        long sequence = entry.streamSequence();
-        long deadline = engine.loop().steady() + nanos;
-        live.defer(sequence, deadline);
-        note(() -> ops.defer(sequence, nanos));
-        timers.watch(deadline);
-    }
-
-    private void inProgress(AckSubject ack) {
-        PendingSet.Entry entry = live.pending().get(ack.streamSequence());
-        if (entry != null && !entry.queued()) {
-            defer(entry, StreamMachine.consumerWait(live, entry.deliveries()));
-        }
-    }
-
-    private void term(AckSubject ack, String reason) {
-        PendingSet.Entry entry = live.pending().get(ack.streamSequence());
-        if (entry != null) {
-            terminate(entry, reason);
-            ack(ack); // With ack policy all, the earlier messages are done too.
-        }
-    }
-
-    private void terminate(PendingSet.Entry entry, String reason) {
-        long sequence = entry.streamSequence();
-        live.ack(sequence, engine.loop().now());
-        note(() -> ops.ack(sequence));
-        account.advisories()
-                .terminated(streamName(), name(), entry.consumerSequence(), sequence, entry.deliveries(), reason);
-        wake();
-    }
-
-    /** Whether a message was delivered as often as allowed. */
-    boolean exhausted(PendingSet.Entry entry) {
-        return config().maxDeliver() > 0 && entry.deliveries() >= config().maxDeliver();
-    }
-
-    private void giveUp(PendingSet.Entry entry) {
-        long sequence = entry.streamSequence();
-        live.exhaust(sequence);
-        note(() -> ops.exhaust(sequence));
-        account.advisories().maxDeliveries(streamName(), name(), sequence, entry.deliveries());
-    }
-
-    // --- progress ---------------------------------------------------------------------------------------------
-
-    private void note(Runnable write) {
-        if (tracked) {
-            write.run();
-            shared.progress().of(this, ops.length() > OPS_BYTES);
-        }
-    }
-
-    public void logProgress() {
-        if (ops.isEmpty() && ackReplies.isEmpty()) {
-            return;
-        }
-        List<String> replies = ackReplies;
-        ackReplies = new ArrayList<>();
-        stream.progress(this, ops.take(), result -> {
-            if (!(result instanceof StreamSet.Refused)) {
-                replies.forEach(reply -> account.send(reply, null, Headers.NONE, Headers.NONE));
+                chargeMemory();
+                watchIdle(idle);
             }
         });
     }
 
-    // --- time -------------------------------------------------------------------------------------------------
+    /** @param reason what waiting pull requests are told */
+    void stop(String reason) {
+        if (!started) {
+            return;
+        }
+        started = false;
+        idleCheck.cancel();
+        delivery.stop(reason);
+        stopTimers();
+        context.shared().dispatcher().forget(task);
+        context.shared().progress().forget(progress);
+        chargeMemory();
+    }
 
-    /** The delivery was not acknowledged in time. */
-    void overdue(PendingSet.Entry entry) {
-        if (exhausted(entry)) {
-            giveUp(entry);
-        } else {
-            redeliveries.add(entry);
+    /** Sets the timers from the state and the configuration. None runs while the account is suspended. */
+    void resume() {
+        stopTimers();
+        if (started && !context.account().suspended()) {
+            acks.deadlines().start();
+            long left = pauseRemaining();
+            pause = left > 0 ? context.loop().schedule(left, this::pauseEnded) : null;
+        }
+        wake();
+    }
+
+    private void stopTimers() {
+        acks.deadlines().stop();
+        if (pause != null) {
+            pause.cancel();
+            pause = null;
         }
     }
+
+    private void pauseEnded() {
+        pause = null;
+        if (!paused() && config().pauseUntil() != null) {
+            String until = GoTime.format(config().pauseUntil());
+            context.account().advisories().paused(context.streamName(), name(), false, until);
+        }
+        wake();
+    }
+
+    void reconfigured(ConsumerConfig next) {
+        ConsumerConfig before = config();
+        live().configure(next);
+        delivery.reconfigured(before);
+        resume();
+    }
+
+    /** The consumer was set back. */
+    void reset(ConsumerState committed) {
+        progress.reset(committed);
+        acks.reset();
+        delivery.forget();
+        wake();
+    }
+
+    /** Goes back to what the log has: what ran ahead of it did not get there. */
+    void resync(ConsumerState committed) {
+        reset(committed);
+        progress.dropReplies();
+        resume();
+    }
+
+    /** Whether the log's state says all there is to say. */
+    private boolean settled() {
+        return !paused() && config().replayPolicy() != ReplayPolicy.ORIGINAL && progress.settled();
+    }
+
+    private void wake() {
+        if (started) {
+            context.shared().dispatcher().ready(task);
+        }
+    }
+
+    private void chargeMemory() {
+        long bytes = started ? FIXED_BYTES + live().progressBytes() + acks.memoryBytes() + delivery.memoryBytes() : 0;
+        context.charge(bytes - charged);
+        charged = bytes;
+    }
+
+    // --- the stream tells -----------------------------------------------------------------------------------------
+
+    boolean wantsSubject(long sequence) {
+        return sequence > live().deliveredStream()
+                && !live().filter().isAll()
+                && delivery.undelivered().covers(sequence);
+    }
+
+    void stored(long sequence, String subject) {
+        if (live().filter().matches(subject)) {
+            delivery.undelivered().stored(live(), sequence);
+            if (delivery.inUse()) {
+                wake();
+            }
+        }
+    }
+
+    void removed(long sequence, String subject) {
+        if (sequence > live().deliveredStream()) {
+            delivery.undelivered().removed(live(), sequence, subject);
+        } else {
+            acks.removed(sequence);
+        }
+    }
+
+    void purged() {
+        delivery.undelivered().forget();
+        acks.purged();
+        wake();
+    }
+
+    // --- clients ask ----------------------------------------------------------------------------------------------
+
+    void acknowledge(AckSubject ack, String reply, byte[] body) {
+        lastUsed = context.loop().steady();
+        if (ack.streamSequence() > live().deliveredStream()) {
+            // Delivered by a life of this server that did not get to write it down: it will be delivered again.
+            // An answer would promise that it is not.
+            return;
+        }
+        AckBody parsed = AckBody.parse(body);
+        acks.acknowledge(ack, parsed);
+        if (reply != null && parsed.kind() == AckBody.Kind.NEXT) {
+            pull(reply, parsed.rest());
+        } else if (reply != null) {
+            progress.confirm(reply);
+        }
+    }
+
+    void pull(String reply, byte[] body) {
+        lastUsed = context.loop().steady();
+        delivery.pull(reply, body);
+        chargeMemory();
+    }
+
+    public void answerFlowControl(String subject) {
+        delivery.answerFlowControl(subject);
+    }
+
+    void logProgress() {
+        progress.log();
+    }
+
+    /** Counts the undelivered messages as far as the allowance goes; answers whether the count is complete. */
+    boolean count(Allowance allowance) {
+        lastCounted = context.loop().steady();
+        return delivery.undelivered().advance(live(), allowance);
+    }
+
+    /** Until when a client used the consumer: now, an earlier time by the steady clock, or {@link Long#MIN_VALUE}. */
+    long usedUntil(long now) {
+        return started ? Math.max(lastUsed, delivery.activeUntil(now)) : lastUsed;
+    }
+
+    // --- what the API shows ---------------------------------------------------------------------------------------
 
     public boolean paused() {
         return pauseRemaining() > 0;
@@ -493,112 +255,34 @@ public final class ConsumerLeader {
 
     /** Nanoseconds until deliveries go on, 0 when they do. */
     public long pauseRemaining() {
-        if (config().pauseUntil() == null) {
-            return 0;
-        }
-        long until = GoTime.nanos(config().pauseUntil());
-        long now = engine.loop().now();
-        return until <= now ? 0 : until - now;
+        return context.pauseRemaining(config());
     }
 
-    void pauseEnded() {
-        if (!paused() && config().pauseUntil() != null) {
-            account.advisories().paused(streamName(), name(), false, GoTime.format(config().pauseUntil()));
-        }
-        wake();
-    }
-
-    /** The receiver of a push consumer went away. */
-    void inactive() {
-        timers.watchActivity();
-    }
-
-    /** Until when a receiver was there: now, or the time at which the last one left. */
-    long activeUntil(long now) {
-        if (push != null) {
-            return push.active() ? now : push.inactiveSince();
-        }
-        pulls.dropDead(now);
-        return pulls.isEmpty() ? pulls.lastActive() : now;
-    }
-
-    /** Nobody used the consumer for longer than it allows. */
-    void abandoned() {
-        byte[] body = new ByteWriter(32).text(name()).toBytes();
-        engine.propose(RecordType.CONSUMER_DELETE, stream.machine().id(), body, result -> {
-            if (Boolean.TRUE.equals(result)) {
-                account.advisories().consumer("DELETED", streamName(), name(), "delete");
-            } else {
-                timers.watchActivity();
-            }
-        });
-    }
-
-    // --- requests -------------------------------------------------------------------------------------------------
-
-    /** Takes a pull request in. */
-    public void pull(String reply, byte[] body) {
-        timers.used();
-        if (!config().deliverSubject().isEmpty()) {
-            account.send(reply, null, Headers.status("409 Consumer is push based", ""), Headers.NONE);
-        } else if (pulls != null) {
-            pulls.request(reply, body);
-        }
-    }
-
-    public void answerFlowControl(String subject) {
-        if (push != null) {
-            push.answered(subject);
-        }
-    }
-
-    boolean sure() {
-        return engine.sure();
-    }
-
-    /** What could be handed out now: new messages and redeliveries. */
-    long available() {
-        return numPending() + redeliveries.size(live.pending());
-    }
-
-    /** Messages that match and are not delivered yet. */
+    /** Messages that match and are not delivered yet. May count them now; {@link LedConsumers#counted} does not wait. */
     public long numPending() {
-        return undelivered.of(live);
+        return delivery.numPending();
     }
 
     /** Requests that wait. */
     public int numWaiting() {
-        if (pulls == null) {
-            return 0;
-        }
-        pulls.dropDead(engine.loop().steady());
-        return pulls.size();
+        return delivery.numWaiting();
     }
 
     /** Whether somebody listens to a push consumer. */
     public boolean pushBound() {
-        return push != null && push.active();
+        return delivery.pushBound();
     }
 
     /** The state that runs ahead of the log; to be read only. */
     public ConsumerState live() {
-        return live;
+        return progress.live();
     }
 
     public ConsumerConfig config() {
-        return live.config();
+        return live().config();
     }
 
     public String name() {
-        return live.name();
-    }
-
-    private String streamName() {
-        return stream.machine().config().name();
-    }
-
-    /** Stream and consumer as tokens of a subject. */
-    String subjectNames() {
-        return subjectNames;
+        return live().name();
     }
 }

@@ -4,14 +4,17 @@ import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.ReplicatedLog;
 import io.penstock.storage.StorageException;
 import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What only a leader may do that is sure that no other leads: hand messages out, and answer with what it has as the present
- * state. While the log cannot tell, both wait; that is over when the log can tell again, or when another leads. Owned by
- * the loop.
+ * Lets the consumers of a group deliver at the end of each turn, for about a millisecond in all. Accounts take turns by
+ * deficit round robin, and the consumers of an account take turns within its share.
+ *
+ * <p>Only a leader that holds the lease may deliver, or answer with what it has as the present state. Without the lease
+ * both wait, until it is back or another node leads. Owned by the loop.
  */
 public final class Dispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
@@ -25,17 +28,34 @@ public final class Dispatcher {
     /** Requests that wait, at most; more are not answered. */
     private static final int MOST_REQUESTS = 1_000;
 
+    /** What an account may spend each time its turn comes. */
+    private static final int QUANTUM = Allowance.TURN / 4;
+
+    /** A consumer that may have something to hand out. */
+    interface Task {
+        String account();
+
+        /** For the log. */
+        String name();
+
+        /** Works while the allowance remains, and makes itself ready again if it has more to do. */
+        void run(Allowance allowance);
+    }
+
+    /** The ready consumers of one account. What it overdraws is taken from its next turn. */
+    private record Lane(LinkedHashSet<Task> tasks, Allowance deficit) {}
+
     private final GroupLoop loop;
     private final ReplicatedLog log;
 
     /** Ends the loop's turn soon. */
     private final Runnable soon;
 
-    /** Consumers that may have something to hand out. */
-    private final LinkedHashSet<ConsumerLeader> ready = new LinkedHashSet<>();
+    /** By account, the one whose turn is next first. */
+    private final LinkedHashMap<String, Lane> ready = new LinkedHashMap<>();
 
     /** Consumers whose next message could not be read. */
-    private final LinkedHashSet<ConsumerLeader> blocked = new LinkedHashSet<>();
+    private final LinkedHashSet<Task> blocked = new LinkedHashSet<>();
 
     private GroupLoop.Timer retry;
 
@@ -51,13 +71,18 @@ public final class Dispatcher {
         this.soon = soon;
     }
 
-    public void ready(ConsumerLeader consumer) {
-        ready.add(consumer);
+    void ready(Task consumer) {
+        ready.computeIfAbsent(consumer.account(), _ -> new Lane(new LinkedHashSet<>(), new Allowance(0)))
+                .tasks
+                .add(consumer);
         soon.run();
     }
 
-    public void forget(ConsumerLeader consumer) {
-        ready.remove(consumer);
+    void forget(Task consumer) {
+        Lane lane = ready.get(consumer.account());
+        if (lane != null && lane.tasks.remove(consumer) && lane.tasks.isEmpty()) {
+            ready.remove(consumer.account());
+        }
         blocked.remove(consumer);
     }
 
@@ -75,31 +100,41 @@ public final class Dispatcher {
 
     /** Has the consumers hand out what they can; at the end of a turn. */
     public void run() {
-        if (paused || ready.isEmpty()) {
-            return;
-        }
-        if (!log.holdsLease()) {
-            askAgain();
-            return;
-        }
-        ConsumerLeader[] now = ready.toArray(ConsumerLeader[]::new);
-        ready.clear();
-        for (ConsumerLeader consumer : now) {
-            if (log.holdsLease()) {
-                pump(consumer);
-            } else {
-                ready(consumer);
+        for (long left = Allowance.TURN; !paused && !ready.isEmpty(); ) {
+            if (!log.holdsLease()) {
+                askAgain();
+                return;
             }
+            if (left <= 0) {
+                soon.run();
+                return;
+            }
+            left -= serve(ready.firstEntry().getKey());
         }
     }
 
+    /** Gives an account its turn; answers what it spent. */
+    private long serve(String account) {
+        Lane lane = ready.get(account);
+        lane.deficit.grant(QUANTUM);
+        long granted = lane.deficit.left();
+        while (lane.deficit.remains() && !lane.tasks.isEmpty() && log.holdsLease()) {
+            pump(lane.tasks.removeFirst(), lane.deficit);
+            lane.deficit.spend(1);
+        }
+        if (ready.remove(account, lane) && !lane.tasks.isEmpty()) {
+            ready.put(account, lane);
+        }
+        return granted - lane.deficit.left();
+    }
+
     /** A consumer whose next message cannot be read waits for its repair or loss, and does not hold up the others. */
-    private void pump(ConsumerLeader consumer) {
+    private void pump(Task consumer, Allowance allowance) {
         try {
-            consumer.pump();
+            consumer.run(allowance);
         } catch (StorageException e) {
             if (blocked.add(consumer)) {
-                LOG.warn("consumer {} waits: {}", consumer.subjectNames(), e.getMessage());
+                LOG.warn("consumer {} waits: {}", consumer.name(), e.getMessage());
             }
             if (retry == null) {
                 retry = loop.schedule(RETRY_NANOS, this::retryBlocked);

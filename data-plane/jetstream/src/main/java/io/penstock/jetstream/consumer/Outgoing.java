@@ -1,6 +1,7 @@
 package io.penstock.jetstream.consumer;
 
 import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.storage.StoredMessage;
 
@@ -31,6 +32,14 @@ record Outgoing(String subject, String reply, byte[] headers, byte[] payload) {
         }
         byte[] headers = Headers.append(message.headers(), "Nats-Msg-Size: " + message.payload().length + "\r\n");
         return new Outgoing(message.subject(), reply, headers, Headers.NONE);
+    }
+
+    /** The headers of a status message that shows the receiver how far the consumer has come. */
+    static byte[] idleHeartbeat(ConsumerState consumer, String moreLines) {
+        return Headers.status(
+                "100 Idle Heartbeat",
+                "Nats-Last-Consumer: " + consumer.deliveredConsumer() + "\r\nNats-Last-Stream: "
+                        + consumer.deliveredStream() + "\r\n" + moreLines);
     }
 
     /** Hands it to the subscribers of {@code route}; answers whether there were any. */

@@ -5,31 +5,37 @@ import io.penstock.protocol.SubjectFilter;
 import io.penstock.storage.StreamStore;
 
 /**
- * How many messages match a consumer and are not delivered yet. Counted when somebody asks, and kept up to date until
- * something happens after which it is cheaper to count again. Owned by the loop.
+ * How many messages match a consumer and are not delivered yet. Counted in slices when somebody asks, and kept up to date
+ * until something happens after which it has to be counted again. Nothing is delivered while a count is under way. Owned
+ * by the loop.
  */
 final class PendingCount {
-    private static final long UNKNOWN = -1;
+    private static final long NOT_BEGUN = -1;
+    private static final long COMPLETE = Long.MAX_VALUE;
 
     private final StreamStore store;
-    private long count = UNKNOWN;
+    private long count;
+
+    /** {@link #count} covers the messages up to this sequence. */
+    private long countedTo = NOT_BEGUN;
 
     PendingCount(StreamStore store) {
         this.store = store;
     }
 
-    boolean known() {
-        return count >= 0;
+    /** Whether a removal of this message changes the count so far. */
+    boolean covers(long sequence) {
+        return sequence <= countedTo;
     }
 
     /** It has to be counted again. */
     void forget() {
-        count = UNKNOWN;
+        countedTo = NOT_BEGUN;
     }
 
     /** A message that matches was stored. */
     void stored(ConsumerState consumer, long sequence) {
-        if (known() && sequence >= consumer.nextSequence()) {
+        if (covers(sequence) && sequence >= consumer.nextSequence()) {
             count++;
         }
     }
@@ -39,7 +45,7 @@ final class PendingCount {
         boolean matches = consumer.filter().isAll()
                 || (subject != null && consumer.filter().matches(subject));
         // With last_per_subject, a message that is not the last of its subject was never counted.
-        if (known() && matches && consumer.needs(sequence)) {
+        if (covers(sequence) && matches && consumer.needs(sequence)) {
             count--;
         }
     }
@@ -51,11 +57,35 @@ final class PendingCount {
         }
     }
 
+    /** Counts on as far as the allowance goes; answers whether the count is complete. */
+    boolean advance(ConsumerState consumer, Allowance allowance) {
+        if (countedTo == NOT_BEGUN) {
+            count = 0;
+            countedTo = consumer.deliveredStream();
+        }
+        while (countedTo != COMPLETE && allowance.remains()) {
+            long initial = consumer.initialAfter(countedTo);
+            if (initial > 0) {
+                count += store.nextSequence(SubjectFilter.ALL, initial, initial) == 0 ? 0 : 1;
+                countedTo = initial;
+                allowance.spend(1);
+            } else {
+                countSlice(consumer.filter(), Math.max(countedTo + 1, consumer.nextSequence()), allowance);
+            }
+        }
+        return countedTo == COMPLETE;
+    }
+
+    private void countSlice(SubjectFilter filter, long from, Allowance allowance) {
+        long to = Scans.sliceEnd(store, filter, from, allowance);
+        count += store.pending(filter, from, to, false);
+        countedTo = to;
+    }
+
+    /** The count, which is completed now if need be. */
     long of(ConsumerState consumer) {
-        if (!known()) {
-            long later = store.pending(consumer.filter(), consumer.nextSequence(), false);
-            count = later
-                    + consumer.initialLeft(sequence -> store.nextSequence(SubjectFilter.ALL, sequence) == sequence);
+        if (countedTo != COMPLETE) {
+            advance(consumer, new Allowance(Long.MAX_VALUE));
         }
         return count;
     }

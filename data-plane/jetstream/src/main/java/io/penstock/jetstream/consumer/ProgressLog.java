@@ -16,7 +16,7 @@ public final class ProgressLog {
     /** Ends the loop's turn soon. */
     private final Runnable soon;
 
-    private final LinkedHashSet<ConsumerLeader> unlogged = new LinkedHashSet<>();
+    private final LinkedHashSet<ProgressWriter> unlogged = new LinkedHashSet<>();
     private boolean urgent;
     private GroupLoop.Timer timer;
 
@@ -26,7 +26,7 @@ public final class ProgressLog {
     }
 
     /** A consumer has progress that is not in the log; {@code waitedFor} when somebody waits for it to be. */
-    public void of(ConsumerLeader consumer, boolean waitedFor) {
+    void of(ProgressWriter consumer, boolean waitedFor) {
         unlogged.add(consumer);
         urgent |= waitedFor;
         if (waitedFor) {
@@ -55,14 +55,14 @@ public final class ProgressLog {
         if (unlogged.isEmpty() || !writable) {
             return;
         }
-        ConsumerLeader[] now = unlogged.toArray(ConsumerLeader[]::new);
+        ProgressWriter[] now = unlogged.toArray(ProgressWriter[]::new);
         unlogged.clear();
-        for (ConsumerLeader consumer : now) {
-            consumer.logProgress();
+        for (ProgressWriter consumer : now) {
+            consumer.log();
         }
     }
 
-    public void forget(ConsumerLeader consumer) {
+    void forget(ProgressWriter consumer) {
         unlogged.remove(consumer);
     }
 

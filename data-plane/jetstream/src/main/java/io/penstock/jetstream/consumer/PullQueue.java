@@ -9,25 +9,40 @@ import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.PullRequest;
 import java.util.ArrayDeque;
 import java.util.Iterator;
+import java.util.function.LongSupplier;
 
 /**
  * The pull requests of one consumer, served in turn: one that got a message and wants more goes to the end. Owned by the
  * loop.
  */
 final class PullQueue {
-    private final ConsumerLeader consumer;
+    /** Heap of a request beside its reply subject. */
+    private static final int WAITER_BYTES = 112;
+
+    private final ConsumerContext context;
+    private final ProgressWriter progress;
+    private final LongSupplier available;
+    private final Runnable wake;
     private final AccountContext account;
     private final GroupLoop loop;
-    private final ArrayDeque<PullWaiter> waiting = new ArrayDeque<>();
+    private final ArrayDeque<PullWaiter> waiting = new ArrayDeque<>(2);
     private GroupLoop.Timer timer;
     private long timerAt = Long.MAX_VALUE;
-    private long lastActive;
+    private long lastActive = Long.MIN_VALUE;
 
-    PullQueue(ConsumerLeader consumer, AccountContext account, GroupLoop loop) {
-        this.consumer = consumer;
-        this.account = account;
-        this.loop = loop;
-        this.lastActive = loop.steady();
+    /** False when surely no request with {@code no_wait} is there. */
+    private boolean anyImpatient;
+
+    private int longestReply;
+
+    /** @param available how many messages could be handed out now */
+    PullQueue(ConsumerContext context, ProgressWriter progress, LongSupplier available, Runnable wake) {
+        this.context = context;
+        this.progress = progress;
+        this.available = available;
+        this.wake = wake;
+        this.account = context.account();
+        this.loop = context.loop();
     }
 
     // --- requests -------------------------------------------------------------------------------------------------
@@ -47,7 +62,7 @@ final class PullQueue {
             return;
         }
         long now = loop.steady();
-        ConsumerConfig config = consumer.config();
+        ConsumerConfig config = progress.live().config();
         if (waiting.size() >= config.maxWaiting()) {
             dropDead(now);
         }
@@ -63,18 +78,21 @@ final class PullQueue {
         lastActive = now;
         // A negative duration has run out already.
         long expires = request.expires() == 0 ? 0 : Math.max(1, now + Math.min(request.expires(), GoTime.LONGEST_WAIT));
-        waiting.add(new PullWaiter(
-                reply, request.batch(), request.maxBytes(), request.noWait(), expires, request.idleHeartbeat(), now));
-        schedule();
-        consumer.wake();
+        PullWaiter waiter = new PullWaiter(
+                reply, request.batch(), request.maxBytes(), request.noWait(), expires, request.idleHeartbeat(), now);
+        waiting.add(waiter);
+        anyImpatient |= waiter.noWait();
+        longestReply = Math.max(longestReply, reply.length());
+        schedule(waiter.nextTime());
+        wake.run();
     }
 
     /** Whether a request that does not want to wait is kept; it is answered when it is not. */
     private boolean worthWaiting(PullRequest request, String reply, long now) {
-        long pending = consumer.available();
+        long pending = available.getAsLong();
         if (pending == 0) {
             // Another may lead and have some: that is told once it is known.
-            if (request.expires() != 0 || !consumer.sure()) {
+            if (request.expires() != 0 || !context.group().sure()) {
                 return true;
             }
             lastActive = now;
@@ -94,7 +112,7 @@ final class PullQueue {
     }
 
     private String refusal(PullRequest request) {
-        ConsumerConfig config = consumer.config();
+        ConsumerConfig config = progress.live().config();
         if (config.maxBatch() > 0 && request.batch() > config.maxBatch()) {
             return "409 Exceeded MaxRequestBatch of " + config.maxBatch();
         }
@@ -160,15 +178,20 @@ final class PullQueue {
 
     /** There is nothing more to hand out now: requests that do not want to wait are told. */
     void atEnd() {
+        if (!anyImpatient) {
+            return;
+        }
+        anyImpatient = false;
         for (Iterator<PullWaiter> it = waiting.iterator(); it.hasNext(); ) {
             PullWaiter waiter = it.next();
             if (waiter.noWait() && (!waiter.expires() || waiter.delivered() > 0)) {
                 it.remove();
                 lastActive = loop.steady();
                 status(waiter.reply(), "404 No Messages", "");
+            } else {
+                anyImpatient |= waiter.noWait();
             }
         }
-        schedule();
     }
 
     private void timedOut(PullWaiter waiter) {
@@ -181,16 +204,12 @@ final class PullQueue {
     }
 
     private void status(String reply, String status, String lines) {
-        account.send(reply, null, Headers.status(status, lines), Headers.NONE);
+        context.status(reply, status, lines);
     }
 
     // --- time -----------------------------------------------------------------------------------------------------
 
-    private void schedule() {
-        long next = Long.MAX_VALUE;
-        for (PullWaiter waiter : waiting) {
-            next = Math.min(next, waiter.nextTime());
-        }
+    private void schedule(long next) {
         if (next == Long.MAX_VALUE || (timer != null && timerAt <= next)) {
             return;
         }
@@ -205,19 +224,16 @@ final class PullQueue {
         timer = null;
         timerAt = Long.MAX_VALUE;
         long now = loop.steady();
-        for (Iterator<PullWaiter> it = waiting.iterator(); it.hasNext(); ) {
-            PullWaiter waiter = it.next();
-            if (waiter.expired(now)) {
-                it.remove();
-                timedOut(waiter);
-            } else if (!account.hasInterest(waiter.reply())) {
-                it.remove();
-            } else if (waiter.heartbeatDue(now)) {
+        dropDead(now);
+        long next = Long.MAX_VALUE;
+        for (PullWaiter waiter : waiting) {
+            if (waiter.heartbeatDue(now)) {
                 waiter.heartbeatSent(now);
-                account.send(waiter.reply(), null, consumer.idleHeartbeat(""), Headers.NONE);
+                account.send(waiter.reply(), null, Outgoing.idleHeartbeat(progress.live(), ""), Headers.NONE);
             }
+            next = Math.min(next, waiter.nextTime());
         }
-        schedule();
+        schedule(next);
     }
 
     /** Forgets requests that nobody listens to any more. */
@@ -231,7 +247,11 @@ final class PullQueue {
         });
     }
 
-    /** When somebody last asked, nanoseconds since the epoch. */
+    long memoryBytes() {
+        return (long) waiting.size() * (WAITER_BYTES + longestReply);
+    }
+
+    /** When somebody last asked, by the steady clock; {@link Long#MIN_VALUE} when nobody has. */
     long lastActive() {
         return lastActive;
     }

@@ -3,7 +3,6 @@ package io.penstock.jetstream.consumer;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
-import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ConsumerConfig;
@@ -19,13 +18,15 @@ final class PushDelivery {
     private static final long WINDOW_LIMIT = 32L << 20;
     private static final String TOKEN_LETTERS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
-    private final ConsumerLeader consumer;
-    private final GroupContext engine;
+    private final ConsumerContext context;
+    private final ProgressWriter progress;
+    private final String subjectNames;
+    private final Runnable wake;
     private final AccountContext account;
     private String subject;
     private InternalSubscription watch;
     private boolean active;
-    private long inactiveSince;
+    private long inactiveSince = Long.MIN_VALUE;
 
     private GroupLoop.Timer heartbeatTimer;
     private long lastSent;
@@ -38,23 +39,25 @@ final class PushDelivery {
     /** The earliest time at which the rate allows another message. */
     private long rateFree;
 
-    PushDelivery(ConsumerLeader consumer, GroupContext engine, AccountContext account) {
-        this.consumer = consumer;
-        this.engine = engine;
-        this.account = account;
+    /** @param subjectNames stream and consumer as tokens of a subject */
+    PushDelivery(ConsumerContext context, ProgressWriter progress, String subjectNames, Runnable wake) {
+        this.context = context;
+        this.progress = progress;
+        this.subjectNames = subjectNames;
+        this.wake = wake;
+        this.account = context.account();
     }
 
     void start() {
-        ConsumerConfig config = consumer.config();
+        ConsumerConfig config = progress.live().config();
         subject = Subjects.fromUtf8(config.deliverSubject());
-        inactiveSince = engine.loop().steady();
-        lastSent = inactiveSince;
+        lastSent = context.loop().steady();
         String watched = subject;
         active = account.hasInterest(watched);
         watch = account.client()
-                .watchInterest(watched, present -> engine.loop().execute(() -> interest(watched, present)));
+                .watchInterest(watched, present -> context.loop().execute(() -> interest(watched, present)));
         if (config.idleHeartbeat() > 0) {
-            heartbeatTimer = engine.loop().schedule(config.idleHeartbeat(), this::heartbeat);
+            heartbeatTimer = context.loop().schedule(config.idleHeartbeat(), this::heartbeat);
         }
         // The watch tells later; whoever asks for the consumer now is told the truth already.
         if (account.hasInterest(subject)) {
@@ -80,7 +83,7 @@ final class PushDelivery {
         }
         active = present;
         if (present) {
-            consumer.wake();
+            wake.run();
         } else {
             lostInterest();
         }
@@ -89,12 +92,11 @@ final class PushDelivery {
     /** Nobody took the last message. */
     void lostInterest() {
         active = false;
-        inactiveSince = engine.loop().steady();
+        inactiveSince = context.loop().steady();
         // What was on its way to whoever left will not be answered for.
         onTheirWay = 0;
         requestSubject = "";
         requestCovers = 0;
-        consumer.inactive();
     }
 
     boolean active() {
@@ -109,26 +111,24 @@ final class PushDelivery {
         return subject;
     }
 
-    /** Whether a message may go out now; when the rate forbids it, the consumer is woken in time. */
-    boolean open(long now) {
-        if (!active || (consumer.config().flowControl() && onTheirWay > window)) {
-            return false;
-        }
-        if (rateFree > now) {
-            engine.loop().schedule(rateFree - now, consumer::wake);
-            return false;
-        }
-        return true;
+    /** Whether somebody listens, and flow control lets a message go. */
+    boolean open() {
+        return active && !(progress.live().config().flowControl() && onTheirWay > window);
+    }
+
+    /** Nanoseconds until the rate allows another message, 0 when it does. */
+    long rateWait(long now) {
+        return rateFree > now ? rateFree - now : 0;
     }
 
     /** A message of this size went out. */
     void sent(long size, long now) {
         lastSent = now;
-        long bits = consumer.config().rateLimitBps();
+        long bits = progress.live().config().rateLimitBps();
         if (bits > 0) {
             rateFree = Math.max(now, rateFree) + (long) (size * 8e9 / bits);
         }
-        if (!consumer.config().flowControl()) {
+        if (!progress.live().config().flowControl()) {
             return;
         }
         onTheirWay += size;
@@ -140,9 +140,9 @@ final class PushDelivery {
     private void requestAnswer() {
         StringBuilder token = new StringBuilder(4);
         for (int i = 0; i < 4; i++) {
-            token.append(TOKEN_LETTERS.charAt(engine.random().nextInt(TOKEN_LETTERS.length())));
+            token.append(TOKEN_LETTERS.charAt(context.group().random().nextInt(TOKEN_LETTERS.length())));
         }
-        requestSubject = "$JS.FC." + consumer.subjectNames() + "." + token;
+        requestSubject = "$JS.FC." + subjectNames + "." + token;
         requestCovers = onTheirWay;
         account.send(subject, requestSubject, Headers.status("100 FlowControl Request", ""), Headers.NONE);
     }
@@ -156,22 +156,22 @@ final class PushDelivery {
         onTheirWay = Math.max(0, onTheirWay - requestCovers);
         requestSubject = "";
         requestCovers = 0;
-        consumer.wake();
+        wake.run();
     }
 
     private void heartbeat() {
         heartbeatTimer = null;
-        long pause = consumer.config().idleHeartbeat();
-        long now = engine.loop().steady();
+        long pause = progress.live().config().idleHeartbeat();
+        long now = context.loop().steady();
         long due = lastSent + pause;
         if (now >= due) {
             lastSent = now;
             due = now + pause;
             if (active) {
                 String stalled = requestSubject.isEmpty() ? "" : "Nats-Consumer-Stalled: " + requestSubject + "\r\n";
-                account.send(subject, null, consumer.idleHeartbeat(stalled), Headers.NONE);
+                account.send(subject, null, Outgoing.idleHeartbeat(progress.live(), stalled), Headers.NONE);
             }
         }
-        heartbeatTimer = engine.loop().schedule(Math.max(1, due - now), this::heartbeat);
+        heartbeatTimer = context.loop().schedule(Math.max(1, due - now), this::heartbeat);
     }
 }

@@ -1,58 +1,61 @@
 package io.penstock.jetstream.consumer;
 
 import io.penstock.jetstream.state.consumer.PendingSet;
-import org.agrona.collections.LongArrayList;
+import io.penstock.jetstream.state.index.LongTable;
 
 /** Pending messages that are to be handed out again, in the order in which they became due. Owned by the loop. */
 final class RedeliveryQueue {
-    private LongArrayList queue = new LongArrayList();
-    private int head;
+    /** Rows of a place in the queue and a sequence. Messages that were acknowledged meanwhile are dropped at the head. */
+    private LongTable queue;
 
-    void add(PendingSet.Entry entry) {
-        if (!entry.queued()) {
-            entry.queued(true);
-            queue.addLong(entry.streamSequence());
+    private long nextPlace;
+
+    void add(PendingSet pending, long sequence) {
+        if (pending.queued() == 0) {
+            clear();
+        }
+        if (pending.queue(sequence, true)) {
+            if (queue == null) {
+                queue = LongTable.ofWidth(2);
+            }
+            queue.set(queue.add(nextPlace++), 1, sequence);
         }
     }
 
-    /** The first entry that is still pending, without taking it out; null when there is none. */
-    PendingSet.Entry peek(PendingSet pending) {
-        while (head < queue.size()) {
-            PendingSet.Entry entry = pending.get(queue.getLong(head));
+    /** The first entry that is still queued, without taking it out; null when there is none or the allowance is used up. */
+    PendingSet.Entry peek(PendingSet pending, Allowance allowance) {
+        if (pending.queued() == 0) {
+            clear();
+        }
+        while (queue != null && allowance.remains()) {
+            PendingSet.Entry entry = pending.get(queue.get(queue.first(), 1));
             if (entry != null && entry.queued()) {
                 return entry;
             }
-            head++;
+            removeFirst();
+            allowance.spend(1);
         }
-        clear();
         return null;
     }
 
     /** Takes out the entry that {@link #peek} answered. */
-    void remove(PendingSet.Entry entry) {
-        entry.queued(false);
-        head++;
+    void remove(PendingSet pending, PendingSet.Entry entry) {
+        pending.queue(entry.streamSequence(), false);
+        removeFirst();
     }
 
-    int size(PendingSet pending) {
-        int count = 0;
-        for (int i = head; i < queue.size(); i++) {
-            PendingSet.Entry entry = pending.get(queue.getLong(i));
-            if (entry != null && entry.queued()) {
-                count++;
-            }
+    private void removeFirst() {
+        queue.remove(queue.first());
+        if (queue.isEmpty()) {
+            clear();
         }
-        return count;
-    }
-
-    boolean isEmpty() {
-        return head >= queue.size();
     }
 
     void clear() {
-        if (!queue.isEmpty()) {
-            queue = new LongArrayList();
-        }
-        head = 0;
+        queue = null;
+    }
+
+    long memoryBytes() {
+        return queue == null ? 0 : queue.memoryBytes();
     }
 }

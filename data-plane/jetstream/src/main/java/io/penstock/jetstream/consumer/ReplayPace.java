@@ -1,6 +1,5 @@
 package io.penstock.jetstream.consumer;
 
-import io.penstock.protocol.jetstream.ReplayPolicy;
 import io.penstock.storage.StoredMessage;
 
 /**
@@ -16,13 +15,13 @@ final class ReplayPace {
     private long free;
 
     /** Begins: messages up to this sequence are old. */
-    void begin(ReplayPolicy policy, long lastSequence) {
-        lastOld = policy == ReplayPolicy.ORIGINAL ? lastSequence : 0;
+    void begin(long lastSequence) {
+        lastOld = lastSequence;
     }
 
-    /** Whether a message already waits for its time. */
-    boolean waits(long now) {
-        return free > now;
+    /** How long the message that waits for its time still has to, nanoseconds; 0 when none waits. */
+    long remaining(long now) {
+        return free > now ? free - now : 0;
     }
 
     /** How long this message has to wait, nanoseconds; 0 when it may go. */

@@ -3,7 +3,7 @@ package io.penstock.jetstream.group;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.ReplicatedLog;
 import io.penstock.jetstream.loop.Countdown;
-import io.penstock.jetstream.state.StreamSet;
+import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.storage.StorageException;
 import java.util.ArrayDeque;
@@ -48,12 +48,12 @@ final class Batcher {
         }
 
         /** Tells who waits for a record what came of it. */
-        void answer(int position, Object result) {
+        void answer(int position, ApplyResult result) {
             Waiter waiter = waiters.get(position);
             try {
-                if (result == StreamSet.MOVING) {
+                if (result == ApplyResult.Status.MOVING) {
                     waiter.moving();
-                } else if (result == StreamSet.BEHIND) {
+                } else if (result == ApplyResult.Status.BEHIND) {
                     waiter.unknown(new StorageException("the stream is being mended here"));
                 } else {
                     waiter.applied(result);

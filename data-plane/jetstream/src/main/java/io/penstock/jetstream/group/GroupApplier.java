@@ -1,9 +1,11 @@
 package io.penstock.jetstream.group;
 
 import io.penstock.consensus.NotProposedException;
+import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.ReplicatedLog;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.loop.LoopContext;
+import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.StreamSet;
@@ -142,7 +144,7 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
             int size = in.length();
             int at = in.position();
             in.skip(size);
-            Object result = streams.apply(index, position, timestampNanos + position, entry, at, at + size);
+            ApplyResult result = streams.apply(index, position, timestampNanos + position, entry, at, at + size);
             if (own != null) {
                 own.answer(position, result);
             }
@@ -249,7 +251,7 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
             batcher.add(account, record, waiter);
             context.soon();
         } else if (leading) {
-            waiter.applied(new StreamSet.Refused(JsError.STORAGE_RESOURCES_EXCEEDED.of()));
+            waiter.applied(new ApplyResult.Refused(JsError.STORAGE_RESOURCES_EXCEEDED.of()));
         } else {
             waiter.notProposed(new StorageException("this node does not lead group " + name()));
         }
@@ -318,6 +320,14 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
     @Override
     public boolean current() {
         return freshness.current() && !stopped;
+    }
+
+    @Override
+    public boolean replicasUpToDate() {
+        return !replicated()
+                || (log instanceof RaftGroup raft
+                        && raft.replicas().stream()
+                                .allMatch(replica -> assignments().upToDate(replica.node())));
     }
 
     @Override

@@ -59,6 +59,9 @@ public interface GroupContext {
     /** Whether this replica is close enough to the leader to answer reads. */
     boolean current();
 
+    /** Whether every replica runs a release that knows {@link RecordType#DEFERRED}; false while one cannot be reached. */
+    boolean replicasUpToDate();
+
     boolean isStopped();
 
     /** Whether the node has room for more messages. */

@@ -1,12 +1,14 @@
 package io.penstock.jetstream.group;
 
+import io.penstock.jetstream.state.ApplyResult;
+
 /** Who waits for a record to be applied. Called on the loop. */
 public interface Waiter {
     /** Nobody waits. */
     Waiter NOBODY = (result) -> {};
 
     /** The record was applied; {@code result} is what {@code StreamSet.apply} answered. */
-    void applied(Object result);
+    void applied(ApplyResult result);
 
     /** Whether the record may be applied once it is written, before it is forced to disk. */
     default boolean async() {

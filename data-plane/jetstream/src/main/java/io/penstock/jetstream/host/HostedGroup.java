@@ -293,6 +293,14 @@ public final class HostedGroup {
         }
 
         @Override
+        public void workPending(StreamMachine stream) {
+            context().loopContext().scheduler().add(stream.account(), () -> {
+                context().streams().storedBytes().changed(stream);
+                return stream.work();
+            });
+        }
+
+        @Override
         public void checked(CheckResult result) {
             repairs.checked(result);
         }

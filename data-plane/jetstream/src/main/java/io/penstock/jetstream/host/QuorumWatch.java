@@ -8,7 +8,9 @@ import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
@@ -17,6 +19,7 @@ import java.util.function.Function;
  */
 final class QuorumWatch {
     private static final long LOST_NANOS = 20_000_000_000L;
+    private static final int TOLD_PER_SLICE = 128;
 
     private final GroupContext group;
     private final Function<String, Advisories> advisories;
@@ -73,8 +76,15 @@ final class QuorumWatch {
         Advisories account = advisories.apply(stream.account());
         String name = stream.config().name();
         account.quorumLost(name, replicas);
-        for (ConsumerState consumer : stream.consumers()) {
-            account.quorumLost(name, consumer.name(), replicas);
+        Iterator<ConsumerState> consumers = stream.consumerTable().snapshot().iterator();
+        BooleanSupplier step = () -> {
+            for (int i = 0; i < TOLD_PER_SLICE && consumers.hasNext(); i++) {
+                account.quorumLost(name, consumers.next().name(), replicas);
+            }
+            return consumers.hasNext() && leaderless();
+        };
+        if (step.getAsBoolean()) {
+            group.loopContext().scheduler().add(stream.account(), step);
         }
     }
 }

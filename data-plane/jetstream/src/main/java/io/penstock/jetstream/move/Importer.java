@@ -6,10 +6,10 @@ import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.PeerQuestion;
 import io.penstock.jetstream.group.PeerRequests;
 import io.penstock.jetstream.group.Waiter;
+import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
-import io.penstock.jetstream.state.StreamSet;
 import io.penstock.protocol.binary.ByteWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -151,11 +151,11 @@ final class Importer {
         }
         engine.propose(type, stream.id(), body, new Waiter() {
             @Override
-            public void applied(Object result) {
+            public void applied(ApplyResult result) {
                 if (closed) {
                     return;
                 }
-                if (result instanceof StreamSet.Refused refused) {
+                if (result instanceof ApplyResult.Refused refused) {
                     LOG.error("stream {} cannot be moved: {}", assignment.stream(), refused.error());
                     later(REMINDER * 10);
                 } else {

@@ -3,13 +3,14 @@ package io.penstock.jetstream.move;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.assignment.PendingRequests;
 import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.group.DeferredCleanup;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.PeerRequests;
 import io.penstock.jetstream.group.Waiter;
+import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
-import io.penstock.jetstream.state.StreamSet;
 import io.penstock.jetstream.stream.GroupStreams;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -289,7 +290,7 @@ public final class Reconciler {
                 .toBytes();
         engine.propose(RecordType.ADOPT, stream.id(), body, new Waiter() {
             @Override
-            public void applied(Object result) {
+            public void applied(ApplyResult result) {
                 creating.remove(assignment.generation());
                 arrived(stream);
                 answer(assignment, result);
@@ -328,7 +329,7 @@ public final class Reconciler {
         }
         engine.propose(RecordType.STREAM_CREATE, 0, body, new Waiter() {
             @Override
-            public void applied(Object result) {
+            public void applied(ApplyResult result) {
                 creating.remove(assignment.generation());
                 answer(assignment, result);
                 // Changed meanwhile: the version of now is what counts.
@@ -349,10 +350,11 @@ public final class Reconciler {
         ByteWriter body = new ByteWriter(512)
                 .block(JetStreamJson.write(assignment.config()))
                 .varint(assignment.version());
-        engine.propose(RecordType.STREAM_UPDATE, stream.id(), body.toBytes(), result -> answer(assignment, result));
+        DeferredCleanup.propose(
+                engine, stream, RecordType.STREAM_UPDATE, body.toBytes(), result -> answer(assignment, result));
     }
 
-    private void answer(StreamAssignment assignment, Object result) {
+    private void answer(StreamAssignment assignment, ApplyResult result) {
         // Of a stream on its way, the group that still has it answers.
         if (assignment.request() == null || !assignment.group().equals(engine.assignedName())) {
             return;
@@ -362,7 +364,7 @@ public final class Reconciler {
         StreamLeader runtime = stream == null ? null : leaders.led(stream.id());
 
         switch (result) {
-            case StreamSet.Refused refused -> replies.assigned(assignment, null, refused.error());
+            case ApplyResult.Refused refused -> replies.assigned(assignment, null, refused.error());
             case null, default -> {
                 if (runtime != null) {
                     replies.assigned(assignment, runtime, null);
@@ -385,7 +387,7 @@ public final class Reconciler {
         String name = stream.config().name();
         engine.propose(RecordType.STREAM_DELETE, stream.id(), new byte[0], new Waiter() {
             @Override
-            public void applied(Object result) {
+            public void applied(ApplyResult result) {
                 removing.remove(generation);
                 // It may be on its way here again.
                 StreamAssignment now = engine.assignments().get(stream.account(), name);

@@ -7,6 +7,7 @@ import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.PeerQuestion;
 import io.penstock.jetstream.group.PeerRequests;
 import io.penstock.jetstream.group.Waiter;
+import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.binary.ByteReader;
@@ -176,8 +177,8 @@ public final class Losses {
     private void propose(Suspect suspect, byte[] sequences) {
         engine.propose(RecordType.MESSAGES_LOST, suspect.stream, sequences, new Waiter() {
             @Override
-            public void applied(Object result) {
-                ended(suspect, Boolean.TRUE.equals(result) ? Outcome.RECORDED : Outcome.UNDECIDED);
+            public void applied(ApplyResult result) {
+                ended(suspect, result == ApplyResult.Status.DONE ? Outcome.RECORDED : Outcome.UNDECIDED);
             }
 
             @Override

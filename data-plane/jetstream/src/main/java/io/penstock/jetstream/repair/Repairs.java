@@ -7,6 +7,7 @@ import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.PeerQuestion;
 import io.penstock.jetstream.group.PeerRequests;
 import io.penstock.jetstream.group.Waiter;
+import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.CheckResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
@@ -163,7 +164,7 @@ public final class Repairs {
         byte[] body = new ByteWriter(24).varint(next).varint(STREAMS_AT_ONCE).toBytes();
         engine.propose(RecordType.CHECK, 0, body, new Waiter() {
             @Override
-            public void applied(Object result) {
+            public void applied(ApplyResult result) {
                 checking = false;
                 if (result instanceof CheckResult mine) {
                     next = mine.next();

@@ -7,24 +7,31 @@ import java.util.List;
 /** What the log brings for a stream that waits for a copy from another replica. Owned by the group's loop. */
 final class Backlog {
     /** More than this is not kept: the repair begins anew. */
-    private static final long MOST = 256L << 20;
+    private static final long MOST = Math.min(256L << 20, Runtime.getRuntime().maxMemory() / 16);
+
+    /** {@link #begin} leads to one of the first two, and too many records lead from either to the last. */
+    private enum State {
+        /** The stream followed the log up to the first of these records, and could go on with them. */
+        SEAMLESS,
+        /** The records can only be applied to a copy. */
+        NEEDS_COPY,
+        /** Records were dropped. */
+        OVERFLOWN
+    }
 
     /** A record and where it stands in the log. */
     record Held(long index, int position, long now, byte[] bytes) {}
 
     private List<Held> records = new ArrayList<>();
     private long size;
-    private boolean overflown;
-
-    /** Whether the stream had followed the log up to the first of these records. */
-    private boolean seamless;
+    private State state = State.NEEDS_COPY;
 
     void hold(long index, int position, long now, byte[] bytes, int offset, int end) {
         size += end - offset;
         if (size > MOST) {
-            overflown = true;
+            state = State.OVERFLOWN;
             records = new ArrayList<>();
-        } else if (!overflown) {
+        } else if (!overflown()) {
             records.add(new Held(index, position, now, Arrays.copyOfRange(bytes, offset, end)));
         }
     }
@@ -35,18 +42,17 @@ final class Backlog {
 
     /** Whether some of it was dropped, so that a copy made before cannot be brought up to date. */
     boolean overflown() {
-        return overflown;
+        return state == State.OVERFLOWN;
     }
 
     /** Whether the stream can go on with these records when no copy comes. */
     boolean resumable() {
-        return seamless && !overflown;
+        return state == State.SEAMLESS;
     }
 
     void begin(boolean followedTheLog) {
-        seamless = followedTheLog;
+        state = followedTheLog ? State.SEAMLESS : State.NEEDS_COPY;
         records = new ArrayList<>();
         size = 0;
-        overflown = false;
     }
 }

@@ -19,7 +19,7 @@ import java.util.Set;
  * messages before it in the batch. One instance for one batch; nothing is stored meanwhile.
  */
 final class BatchChecks {
-    private final StreamMachine stream;
+    private final StreamMessages stream;
     private final DedupeWindow dedupe;
     private final long now;
     private final Set<String> ids = new HashSet<>();
@@ -27,14 +27,14 @@ final class BatchChecks {
     private long messages;
     private long bytes;
 
-    BatchChecks(StreamMachine stream, DedupeWindow dedupe, long now) {
+    BatchChecks(StreamMessages stream, DedupeWindow dedupe, long now) {
         this.stream = stream;
         this.dedupe = dedupe;
         this.now = now;
     }
 
     /** What stands against the whole batch, whatever is in it; null when nothing does. */
-    static ApiError whole(StreamMachine stream) {
+    static ApiError whole(StreamMessages stream) {
         if (stream.config().sealed()) {
             return JsError.STREAM_SEALED.of();
         }

@@ -10,7 +10,7 @@ import java.util.List;
  * @param messages what became of each, in their order; empty when it was refused
  * @param error why it was refused as a whole, or null
  */
-public record BatchResult(long sequence, List<PublishResult> messages, ApiError error) {
+public record BatchResult(long sequence, List<PublishResult> messages, ApiError error) implements ApplyResult {
     static BatchResult refused(ApiError reason) {
         return new BatchResult(0, List.of(), reason);
     }

@@ -17,13 +17,13 @@ public final class ExpiryCheck {
     /** Well above what one tick reads. */
     private static final int MOST = 11_000;
 
-    private final StreamMachine stream;
+    private final StreamMessages stream;
 
     /** Messages below this sequence have been read. */
     private long next;
 
     public ExpiryCheck(StreamMachine stream) {
-        this.stream = stream;
+        this.stream = stream.messages();
     }
 
     /** Whether a tick may be proposed now. The store reports the damage when it may not. */

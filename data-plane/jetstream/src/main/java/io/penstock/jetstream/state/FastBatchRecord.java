@@ -15,7 +15,7 @@ import java.util.List;
  */
 public final class FastBatchRecord {
     /** What became of each message, in order; shorter than the record when a refusal stopped it. */
-    public record Results(List<PublishResult> messages) {}
+    public record Results(List<PublishResult> messages) implements ApplyResult {}
 
     private FastBatchRecord() {}
 

@@ -3,8 +3,6 @@ package io.penstock.jetstream.state;
 import io.penstock.jetstream.state.header.PublishHeaders;
 import io.penstock.jetstream.state.index.DedupeWindow;
 import io.penstock.protocol.SubjectFilter;
-import io.penstock.protocol.binary.ByteReader;
-import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.RetentionPolicy;
@@ -14,37 +12,24 @@ import java.util.List;
 
 /** How messages come into a stream: checks, message ids, retention, lifetimes. Owned by the group's loop. */
 final class MessageIntake {
-    private final StreamMachine stream;
+    private final StreamMessages stream;
     private final StreamStore store;
-    private final DedupeWindow dedupe = new DedupeWindow();
+    private final DedupeWindow dedupe;
+    private final Retention retention;
     private final PublishHeaders headers = new PublishHeaders();
     private final MessageBytes message = new MessageBytes();
-    private String lastMessageId = "";
 
-    MessageIntake(StreamMachine stream, StreamStore store) {
+    MessageIntake(StreamMessages stream, DedupeWindow dedupe, Retention retention) {
         this.stream = stream;
-        this.store = store;
-    }
-
-    /** The id of the message that came last; empty when it had none. */
-    String lastMessageId() {
-        return lastMessageId;
-    }
-
-    void encode(ByteWriter out) {
-        out.text(lastMessageId);
-        dedupe.encode(out);
-    }
-
-    void decode(ByteReader in) {
-        lastMessageId = in.text();
-        dedupe.decode(in);
+        this.store = stream.store();
+        this.dedupe = dedupe;
+        this.retention = retention;
     }
 
     /** Notes what the headers of a message say that is there already: its id, while the window lasts, and its end. */
     void restored(long sequence, long timestamp, byte[] block, long now) {
         headers.parse(block, 0, block.length, false);
-        lastMessageId = headers.messageId == null ? "" : headers.messageId;
+        stream.lastMessageId(headers.messageId == null ? "" : headers.messageId);
         if (headers.messageId != null && now - timestamp < stream.config().duplicateWindow()) {
             dedupe.add(headers.messageId, sequence, timestamp);
         }
@@ -53,29 +38,10 @@ final class MessageIntake {
         }
     }
 
-    /** Takes a message or refuses it; {@code result} says which. */
-    void publish(
-            long now,
-            String publishedSubject,
-            byte[] bytes,
-            int headersOffset,
-            int headersLength,
-            int payloadOffset,
-            int payloadLength,
-            PublishResult result) {
-        publish(
-                false,
-                now,
-                publishedSubject,
-                bytes,
-                headersOffset,
-                headersLength,
-                payloadOffset,
-                payloadLength,
-                result);
-    }
-
-    /** The same; with {@code legacy} the headers are read by the rules of {@link LegacyHeaders}. */
+    /**
+     * Takes a message or refuses it; {@code result} says which. With {@code legacy} the headers are read by the rules of
+     * the first release.
+     */
     void publish(
             boolean legacy,
             long now,
@@ -194,7 +160,7 @@ final class MessageIntake {
     private void store(long now, String subject, PublishResult result) {
         long sequence = store.state().lastSequence() + 1;
         result.timestamp = now;
-        if (stream.config().retention() == RetentionPolicy.INTEREST && !RetentionRules.hasInterest(stream, subject)) {
+        if (stream.config().retention() == RetentionPolicy.INTEREST && !retention.hasInterest(subject)) {
             store.skip(sequence, now);
             accepted(sequence, now, result);
             stream.events().skipped(sequence);
@@ -215,16 +181,12 @@ final class MessageIntake {
         if (headers.rollup != null) {
             rollup(sequence, subject);
         }
-        RetentionRules.enforceLimits(stream, subject);
+        retention.stored(subject);
     }
 
     private void accepted(long sequence, long now, PublishResult result) {
         result.sequence = sequence;
-        String messageId = headers.messageId == null ? "" : headers.messageId;
-        if (!messageId.equals(lastMessageId)) {
-            lastMessageId = messageId;
-            stream.touched();
-        }
+        stream.lastMessageId(headers.messageId == null ? "" : headers.messageId);
         if (headers.messageId != null && stream.config().duplicateWindow() > 0) {
             dedupe.add(headers.messageId, sequence, now);
             stream.touched();
@@ -249,8 +211,6 @@ final class MessageIntake {
 
     private void rollup(long sequence, String subject) {
         SubjectFilter filter = headers.rollup.equalsIgnoreCase("all") ? SubjectFilter.ALL : SubjectFilter.of(subject);
-        if (store.purge(filter, sequence, 0) > 0) {
-            stream.events().purged();
-        }
+        stream.rollUp(filter, sequence);
     }
 }

@@ -1,10 +1,10 @@
 package io.penstock.jetstream.state;
 
-/** What a stream of a group takes part in. */
+/** Where a stream stands in a move between groups. It is created as {@link #SERVING} or {@link #IMPORTING}. */
 public enum Phase {
     /** At work: takes every record. */
     SERVING(0),
-    /** Coming from another group: takes its messages and nothing else. */
+    /** Coming from another group or a backup: takes its messages and nothing else. */
     IMPORTING(1),
     /** On its way to another group: takes no changes any more, can be read. */
     FENCED(2);
@@ -13,6 +13,25 @@ public enum Phase {
 
     Phase(int code) {
         this.code = code;
+    }
+
+    /** The transitions. A fenced stream may be fenced again by a newer version of the metadata. */
+    boolean leadsTo(Phase next) {
+        return switch (this) {
+            case IMPORTING -> next == SERVING;
+            case SERVING -> next == FENCED;
+            case FENCED -> next == SERVING || next == FENCED;
+        };
+    }
+
+    /** Whether a record of this type is applied in this phase. */
+    boolean takes(RecordType type) {
+        return switch (type) {
+            case STREAM_DELETE, FENCE, UNFENCE -> true;
+            case STREAM_UPDATE, MESSAGES_LOST -> this != IMPORTING;
+            case IMPORT, IMPORT_END -> this == IMPORTING;
+            default -> this == SERVING;
+        };
     }
 
     /** How checkpoints spell it. */

@@ -22,7 +22,7 @@ final class PublishChecks {
 
     /** What stands against the message before its id is looked up, or null. */
     static ApiError beforeDedupe(
-            StreamMachine stream, PublishHeaders headers, String subject, int headerBytes, int bodyBytes) {
+            StreamMessages stream, PublishHeaders headers, String subject, int headerBytes, int bodyBytes) {
         StreamConfig config = stream.config();
         if (config.sealed()) {
             return JsError.STREAM_SEALED.of();
@@ -57,7 +57,7 @@ final class PublishChecks {
     }
 
     /** Whether the message is meant for a counter or for another stream; null when neither. */
-    static ApiError counterAndStream(StreamMachine stream, PublishHeaders headers) {
+    static ApiError counterAndStream(StreamMessages stream, PublishHeaders headers) {
         if (headers.increment != null) {
             return INTEGER.matcher(headers.increment).matches()
                     ? JsError.MESSAGE_INCR_DISABLED.of()
@@ -69,7 +69,7 @@ final class PublishChecks {
     }
 
     /** Whether the message asks for a lifetime it cannot have; null when it does not. */
-    static ApiError lifetime(StreamMachine stream, PublishHeaders headers) {
+    static ApiError lifetime(StreamMessages stream, PublishHeaders headers) {
         if (headers.ttlNanos != 0 && !stream.config().allowMsgTtl()) {
             return JsError.MESSAGE_TTL_DISABLED.of();
         }
@@ -93,7 +93,7 @@ final class PublishChecks {
                 : JsError.MESSAGE_SCHEDULES_SCHEDULER_INVALID.of();
     }
 
-    private static ApiError sequences(StreamMachine stream, PublishHeaders headers, String subject) {
+    private static ApiError sequences(StreamMessages stream, PublishHeaders headers, String subject) {
         if (headers.hasLastSubjectSequence) {
             String asked = headers.expectedSubject == null ? subject : headers.expectedSubject;
             long last = lastOn(stream.store(), asked);
@@ -122,7 +122,7 @@ final class PublishChecks {
     }
 
     /** What stands against the message once it is known not to be a duplicate, or null. */
-    static ApiError afterDedupe(StreamMachine stream, PublishHeaders headers) {
+    static ApiError afterDedupe(StreamMessages stream, PublishHeaders headers) {
         if (headers.expectedLastMessageId != null && !headers.expectedLastMessageId.equals(stream.lastMessageId())) {
             return JsError.STREAM_WRONG_LAST_MSG_ID.of(stream.lastMessageId());
         }
@@ -133,7 +133,7 @@ final class PublishChecks {
     }
 
     /** Whether the stream takes messages that replace others; null when it does. */
-    static ApiError rollup(StreamMachine stream, PublishHeaders headers) {
+    static ApiError rollup(StreamMessages stream, PublishHeaders headers) {
         StreamConfig config = stream.config();
         if (!config.allowRollupHdrs() || config.denyPurge()) {
             return JsError.STREAM_ROLLUP_FAILED.of("rollup not permitted");
@@ -150,7 +150,7 @@ final class PublishChecks {
     }
 
     /** Whether the limits of a stream that discards the new leave no room, or null. */
-    static ApiError limits(StreamMachine stream, PublishHeaders headers, String subject, long size) {
+    static ApiError limits(StreamMessages stream, PublishHeaders headers, String subject, long size) {
         StreamConfig config = stream.config();
         if (config.discard() != DiscardPolicy.NEW) {
             return null;
@@ -178,7 +178,7 @@ final class PublishChecks {
         return null;
     }
 
-    private static long sizeOf(StreamMachine stream, long sequence) {
+    private static long sizeOf(StreamMessages stream, long sequence) {
         if (stream.config().maxBytes() <= 0) {
             return 0;
         }

@@ -3,7 +3,7 @@ package io.penstock.jetstream.state;
 import io.penstock.protocol.jetstream.ApiError;
 
 /** What became of a publish. One instance is filled again and again; read it before the next record is applied. */
-public final class PublishResult {
+public final class PublishResult implements ApplyResult {
     /** Sequence the message was given, or that of the first copy of a duplicate. */
     public long sequence;
 

@@ -29,7 +29,7 @@ public enum RecordType {
     CONSUMER_PUT(7),
     /** Removes a consumer. Body: name. */
     CONSUMER_DELETE(8),
-    /** What a consumer delivered and what came back. Body: see {@link ConsumerOps}. */
+    /** What a consumer delivered and what came back. Body: see {@code ConsumerOps}. */
     CONSUMER_OPS(9),
     /** Sets a consumer back. Body: consumer id, sequence or 0. */
     CONSUMER_RESET(10),
@@ -53,12 +53,19 @@ public enum RecordType {
     PUBLISH_BATCH(19),
     /** Removes messages that no replica can read, and lists them as lost. Body: sequences. */
     MESSAGES_LOST(22),
-    /** As {@link #PUBLISH}, for a message whose headers {@link LegacyHeaders} would misread. */
+    /** As {@link #PUBLISH}, for a message whose headers {@code LegacyHeaders} would misread. */
     PUBLISH_V2(24),
     /** As {@link #PUBLISH_BATCH}, for a batch with such a message. */
     PUBLISH_BATCH_V2(25),
     /** As {@link #TICK}, but an expired purge of a key leaves no marker. For streams with delete markers. */
-    TICK_V2(26);
+    TICK_V2(26),
+    /**
+     * Another record, whose removal of messages may be left to {@link #CLEANUP} records. Body: its type, its body. Only for
+     * groups in which every replica knows both types.
+     */
+    DEFERRED(27),
+    /** Does one slice of a deferred removal, and forgets the message ids that have left the duplicate window. */
+    CLEANUP(28);
 
     private static final RecordType[] BY_CODE = new RecordType[32];
 
@@ -76,6 +83,14 @@ public enum RecordType {
 
     public int code() {
         return code;
+    }
+
+    /** Whether it brings messages or a consumer's progress, and so changes no configuration. */
+    boolean carriesTraffic() {
+        return switch (this) {
+            case PUBLISH, PUBLISH_V2, PUBLISH_BATCH, PUBLISH_BATCH_V2, PUBLISH_FAST, CONSUMER_OPS -> true;
+            default -> false;
+        };
     }
 
     /** The type with this code. */

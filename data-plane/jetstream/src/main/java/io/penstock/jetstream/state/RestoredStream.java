@@ -1,7 +1,6 @@
 package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.consumer.ConsumerProgress;
-import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ConsumerAction;
 import io.penstock.protocol.jetstream.ConsumerConfig;
@@ -38,8 +37,9 @@ public final class RestoredStream {
         if (scratch.consumer(name) != null) {
             throw new IllegalArgumentException("consumer " + name + " is in the archive twice");
         }
-        ConsumerState state = scratch.putConsumer(name, config, ConsumerAction.CREATE, now, limit);
-        state.take(progress.within(lastSequence, config.ackPolicy()));
+        scratch.consumerRecords().put(name, config, ConsumerAction.CREATE, now, limit);
+        ConsumerProgress checked = progress.within(lastSequence, config.ackPolicy());
+        scratch.consumerTable().edit(scratch.consumer(name), consumer -> consumer.take(checked));
     }
 
     public int consumers() {
@@ -48,12 +48,12 @@ public final class RestoredStream {
 
     /** Notes what a message's headers say of it; sequences rise. */
     public void message(long sequence, long timestampNanos, byte[] headers) {
-        scratch.restored(sequence, timestampNanos, headers, now);
+        scratch.intake().restored(sequence, timestampNanos, headers, now);
     }
 
     /** The body of the record that makes the stream whole, once its messages are there. */
     public byte[] end(StreamConfig config, long firstSequence, long lastSequence, long lastTimestampNanos) {
-        scratch.configured(config);
+        scratch.configure(config);
         ByteWriter out = new ByteWriter(4096);
         out.varint(firstSequence).varint(lastSequence).varint(lastTimestampNanos);
         // Nothing was sent that is missing here.

@@ -83,7 +83,12 @@ public final class StreamCopy {
             in.skip(payload);
             // A piece that two leaders of the group put into the log counts once.
             if (sequence > store.state().lastSequence()) {
-                stream.append(sequence, time, subject, message.of(in.array(), headersAt, headers, payloadAt, payload));
+                stream.messages()
+                        .append(
+                                sequence,
+                                time,
+                                subject,
+                                message.of(in.array(), headersAt, headers, payloadAt, payload));
             }
         }
     }
@@ -110,7 +115,7 @@ public final class StreamCopy {
         }
         stream.adopt(new ByteReader(in.block()));
         if (in.hasMore() && in.bool()) {
-            RetentionRules.enforceAll(stream);
+            stream.retention().enforceAll();
         }
     }
 }

@@ -28,7 +28,7 @@ public interface StreamEvents {
     /** Many messages went at once. */
     default void purged() {}
 
-    /** A consumer came into being. */
+    /** A consumer came into being, and its start is known. */
     default void consumerAdded(ConsumerState state) {}
 
     /** A consumer's configuration changed. */
@@ -39,6 +39,9 @@ public interface StreamEvents {
 
     /** A consumer is gone. */
     default void consumerRemoved(ConsumerState state) {}
+
+    /** A record left the removal of messages to {@link RecordType#CLEANUP} records. */
+    default void cleanupDeferred() {}
 
     /** The stream was fenced, or goes on after all. */
     default void phaseChanged() {}

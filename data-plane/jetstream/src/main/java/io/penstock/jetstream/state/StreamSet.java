@@ -1,18 +1,12 @@
 package io.penstock.jetstream.state;
 
-import io.penstock.jetstream.state.consumer.ConsumerState;
-import io.penstock.protocol.SubjectFilter;
+import io.penstock.jetstream.state.index.LongTable;
 import io.penstock.protocol.binary.ByteReader;
-import io.penstock.protocol.jetstream.ApiError;
-import io.penstock.protocol.jetstream.ConsumerAction;
-import io.penstock.protocol.jetstream.ConsumerConfig;
-import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
-import io.penstock.storage.DamagedMessageException;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StoreFactory;
 import io.penstock.storage.StreamStore;
@@ -21,12 +15,11 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.TreeMap;
-import java.util.stream.LongStream;
 import org.agrona.collections.Long2ObjectHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All streams of a placement group, and how a record changes them. Owned by the group's loop. */
+/** All streams of a placement group: their creation, deletion and repair, and the way of a record to its stream. Owned by the group's loop. */
 public final class StreamSet {
     /** Hears of streams coming and going; how the leader keeps its runtime in step. */
     public interface Listener {
@@ -40,21 +33,12 @@ public final class StreamSet {
         /** Messages that cannot be read were removed from a stream. */
         default void messagesLost(StreamMachine stream, long[] sequences) {}
 
+        /** A stream has work to do between records: {@link StreamMachine#work} is to be called until it is done. */
+        default void workPending(StreamMachine stream) {}
+
         /** A check of the replicas was applied. */
         default void checked(CheckResult result) {}
     }
-
-    /** The answer of a record that failed: an {@link ApiError}. Any other answer is the record's own. */
-    public record Refused(ApiError error) {}
-
-    /** The answer of a record that came too late, or too early: its stream is on its way from one group to another. */
-    public static final Object MOVING = new Object();
-
-    /** The answer of a record whose stream is not here any more: deleted, or in another group by now. */
-    public static final Refused GONE = new Refused(JsError.STREAM_NOT_FOUND.of());
-
-    /** The answer of a record whose stream waits for a copy: what comes of it here is not known yet. */
-    public static final Object BEHIND = new Object();
 
     /** Positions in one entry, above what a batch can hold. */
     private static final int POSITIONS = 1 << 20;
@@ -69,7 +53,10 @@ public final class StreamSet {
     /** Streams without replicas that cannot be opened, until a stream of the same name is created. */
     private final List<StoreFactory.StoredStream> unopened = new ArrayList<>();
 
-    private final PublishResult publishResult = new PublishResult();
+    /** The ids of {@link #streams}, in order. */
+    private final LongTable ids = LongTable.ofWidth(1);
+
+    private final RecordApplier applier;
     private final StoredBytes storedBytes = new StoredBytes();
     private final Listener listener;
 
@@ -79,10 +66,14 @@ public final class StreamSet {
     /** Streams that the cluster's metadata knows, by their generation in it. */
     private final Long2ObjectHashMap<StreamMachine> byGeneration = new Long2ObjectHashMap<>();
 
+    /** Written by the loop only. */
+    private volatile int replicatedConsumers;
+
     public StreamSet(StoreFactory stores, Listener listener, boolean replicated) {
         this.stores = stores;
         this.listener = listener;
         this.replicated = replicated;
+        this.applier = new RecordApplier(replicated, listener::messagesLost);
     }
 
     /** Opens what checkpoints left on disk; to be called before the log is applied. */
@@ -134,6 +125,8 @@ public final class StreamSet {
 
     private void add(StreamMachine machine) {
         streams.put(machine.id(), machine);
+        ids.add(machine.id());
+        countReplicated(machine.replicatedConsumers());
         storedBytes.add(machine);
         if (machine.generation() > 0) {
             byGeneration.put(machine.generation(), machine);
@@ -144,6 +137,8 @@ public final class StreamSet {
     /** Closes every stream; nothing is applied afterwards. */
     public void close() {
         streams.values().forEach(StreamMachine::close);
+        streams.keySet().forEach(ids::removeKey);
+        replicatedConsumers = 0;
         streams.clear();
         storedBytes.clear();
         byGeneration.clear();
@@ -159,9 +154,8 @@ public final class StreamSet {
      * Applies one record.
      *
      * @param position of the record in its entry
-     * @return what the proposer is told; {@link PublishResult} for a publish, {@link Refused} for an error
      */
-    public Object apply(long index, int position, long now, byte[] bytes, int offset, int end) {
+    public ApplyResult apply(long index, int position, long now, byte[] bytes, int offset, int end) {
         ByteReader in = new ByteReader(bytes, offset, end);
         RecordType type = RecordType.of(in.u8());
         if (type == RecordType.STREAM_CREATE) {
@@ -176,36 +170,26 @@ public final class StreamSet {
         if (backlog != null) {
             if (type != RecordType.STREAM_DELETE) {
                 backlog.hold(index, position, now, bytes, offset, end);
-                return BEHIND;
+                return ApplyResult.Status.BEHIND;
             }
             giveUpRepair(id);
         }
         StreamMachine stream = streams.get(id);
         if (stream == null) {
-            return GONE;
+            return ApplyResult.GONE;
         }
         if (index <= stream.checkpointIndex() && type != RecordType.STREAM_DELETE) {
             // The log was not released up to this checkpoint, perhaps because its fsync failed. It is written again.
-            stream.touched();
-            return null;
+            stream.messages().touched();
+            return ApplyResult.Status.SKIPPED;
         }
         if (stream.failure() != null && type != RecordType.STREAM_DELETE) {
-            return new Refused(JsError.STREAM_OFFLINE_REASON.of(stream.failure()));
-        }
-        if (!taken(stream.phase(), type)) {
-            return MOVING;
+            return new ApplyResult.Refused(JsError.STREAM_OFFLINE_REASON.of(stream.failure()));
         }
         try {
-            return switch (type) {
-                case PUBLISH, PUBLISH_V2 -> publish(stream, type == RecordType.PUBLISH, now, in);
-                case PUBLISH_BATCH, PUBLISH_BATCH_V2 ->
-                    stream.publishBatch(now, BatchRecord.read(in, type == RecordType.PUBLISH_BATCH));
-                case PUBLISH_FAST -> FastBatchRecord.apply(stream, now, in);
-                case STREAM_DELETE -> delete(stream);
-                default -> change(type, stream, now, in);
-            };
+            return type == RecordType.STREAM_DELETE ? delete(stream) : change(type, stream, now, in);
         } catch (JsException e) {
-            return new Refused(e.error());
+            return new ApplyResult.Refused(e.error());
         } catch (StorageException e) {
             LOG.error("stream {} stops: {}", stream.name(), e.getMessage(), e);
             stream.fail(e.getMessage());
@@ -213,31 +197,60 @@ public final class StreamSet {
                 beginRepair(id);
                 backlogs.get(id).hold(index, position, now, bytes, offset, end);
                 listener.streamDamaged(id, e.getMessage());
-                return BEHIND;
+                return ApplyResult.Status.BEHIND;
             }
-            return new Refused(JsError.STREAM_STORE_FAILED.of(e.getMessage()));
+            return new ApplyResult.Refused(JsError.STREAM_STORE_FAILED.of(e.getMessage()));
         } finally {
             storedBytes.changed(stream);
         }
     }
 
+    private ApplyResult change(RecordType type, StreamMachine stream, long now, ByteReader in) {
+        if (type.carriesTraffic()) {
+            return applier.apply(type, stream, now, in);
+        }
+        int replicatedBefore = stream.replicatedConsumers();
+        boolean hadWork = stream.hasWork();
+        try {
+            return applier.apply(type, stream, now, in);
+        } finally {
+            countReplicated(stream.replicatedConsumers() - replicatedBefore);
+            if (type == RecordType.ADOPT && stream.generation() > 0) {
+                byGeneration.put(stream.generation(), stream);
+            }
+            if (!hadWork && stream.hasWork()) {
+                listener.workPending(stream);
+            }
+        }
+    }
+
+    @SuppressWarnings("NonAtomicVolatileUpdate") // One writer.
+    private void countReplicated(int more) {
+        replicatedConsumers += more;
+    }
+
+    /** How many consumers of the group have more than one replica. Any thread. */
+    public int replicatedConsumers() {
+        return replicatedConsumers;
+    }
+
     private CheckResult check(long index, long from, int limit) {
         TreeMap<Long, Long> digests = new TreeMap<>();
-        List<Long> ids = new ArrayList<>(streams.keySet());
-        backlogs.keySet().forEach(id -> {
-            if (!streams.containsKey(id)) {
-                ids.add(id);
-            }
-        });
-        ids.removeIf(id -> id < from);
-        ids.sort(null);
-        for (long id : ids.subList(0, Math.min(limit, ids.size()))) {
-            StreamMachine stream = streams.get(id);
-            // Applied again after a restart, the log has yet to come to where the checkpoint is.
-            boolean known = !backlogs.containsKey(id) && index > stream.checkpointIndex();
-            digests.put(id, known ? stream.digest() & Long.MAX_VALUE : CheckResult.UNKNOWN);
+        for (int at = ids.ceiling(from); at != LongTable.NONE && digests.size() <= limit; at = ids.next(at)) {
+            digests.put(ids.get(at, 0), CheckResult.UNKNOWN);
         }
-        CheckResult result = new CheckResult(index, digests, ids.size() > limit ? ids.get(limit) : 0);
+        backlogs.keySet().stream().filter(id -> id >= from).forEach(id -> digests.put(id, CheckResult.UNKNOWN));
+        long next = 0;
+        while (digests.size() > limit) {
+            next = digests.pollLastEntry().getKey();
+        }
+        digests.replaceAll((id, unknown) -> {
+            StreamMachine stream = streams.get((long) id);
+            // Applied again after a restart, the log has yet to come to where the checkpoint is.
+            boolean known = !backlogs.containsKey((long) id) && index > stream.checkpointIndex() && !stream.hasWork();
+            return known ? Long.valueOf(stream.digest() & Long.MAX_VALUE) : unknown;
+        });
+        CheckResult result = new CheckResult(index, digests, next);
         listener.checked(result);
         return result;
     }
@@ -295,11 +308,9 @@ public final class StreamSet {
 
     /** Lets a stream's files go, so that a copy can take their place. */
     public void closeForRepair(long id) {
-        StreamMachine stream = streams.remove(id);
+        StreamMachine stream = streams.get(id);
         if (stream != null) {
-            byGeneration.remove(stream.generation(), stream);
-            storedBytes.remove(stream);
-            listener.streamRemoved(stream);
+            remove(stream);
             stream.close();
         }
     }
@@ -327,185 +338,42 @@ public final class StreamSet {
         }
     }
 
-    private static boolean taken(Phase phase, RecordType type) {
-        return switch (type) {
-            case STREAM_DELETE, FENCE, UNFENCE -> true;
-            case STREAM_UPDATE, MESSAGES_LOST -> phase != Phase.IMPORTING;
-            case IMPORT, IMPORT_END -> phase == Phase.IMPORTING;
-            default -> phase == Phase.SERVING;
-        };
-    }
-
-    private Object create(long id, long now, ByteReader in) {
+    private ApplyResult create(long id, long now, ByteReader in) {
         String account = in.text();
         StreamConfig config = JetStreamJson.readOwn(in.block(), StreamConfig.class);
         if (streams.containsKey(id)) {
-            return null;
+            return ApplyResult.Status.SKIPPED;
         }
         long generation = in.hasMore() ? in.varint() : 0;
         long version = in.hasMore() ? in.varint() : 0;
         long created = in.hasMore() ? in.varint() : now;
         if (generation > 0 && byGeneration.containsKey(generation)) {
             // An earlier leader put it into the log too.
-            return byGeneration.get(generation);
+            return new ApplyResult.Stream(byGeneration.get(generation));
         }
         StreamStore file = stores.create(account, config.name(), id);
         StreamStore store = config.storage() == StorageType.MEMORY && !replicated ? stores.createInMemory() : file;
         StreamMachine machine = new StreamMachine(id, account, created, config, store, file, replicated);
-        machine.assigned(generation, version);
-        if (in.hasMore() && in.bool()) {
-            machine.phase(Phase.IMPORTING);
-        }
+        Phase phase = in.hasMore() && in.bool() ? Phase.IMPORTING : Phase.SERVING;
+        machine.place(new StreamPlacement(generation, version, phase, 0));
         supersede(machine);
         add(machine);
-        return machine;
+        return new ApplyResult.Stream(machine);
     }
 
-    private Object delete(StreamMachine stream) {
+    private ApplyResult delete(StreamMachine stream) {
+        remove(stream);
+        stream.delete();
+        return ApplyResult.Status.DONE;
+    }
+
+    private void remove(StreamMachine stream) {
         streams.remove(stream.id());
+        ids.removeKey(stream.id());
         byGeneration.remove(stream.generation(), stream);
+        countReplicated(-stream.replicatedConsumers());
         storedBytes.remove(stream);
         listener.streamRemoved(stream);
-        stream.delete();
-        return true;
-    }
-
-    private PublishResult publish(StreamMachine stream, boolean legacy, long now, ByteReader in) {
-        String subject = in.latin();
-        int headersLength = in.length();
-        int headersOffset = in.position();
-        int payloadOffset = headersOffset + headersLength;
-        stream.intake()
-                .publish(
-                        legacy,
-                        now,
-                        subject,
-                        in.array(),
-                        headersOffset,
-                        headersLength,
-                        payloadOffset,
-                        in.end() - payloadOffset,
-                        publishResult);
-        return publishResult;
-    }
-
-    private Object change(RecordType type, StreamMachine stream, long now, ByteReader in) {
-        return switch (type) {
-            case STREAM_UPDATE -> update(stream, in);
-            case PURGE -> purge(stream, in);
-            case MESSAGE_DELETE -> stream.remove(in.varint(), null, in.bool());
-            case CONSUMER_PUT -> putConsumer(stream, now, in);
-            case CONSUMER_DELETE -> stream.removeConsumer(in.text());
-            case CONSUMER_OPS -> {
-                stream.consumerOps(in, now);
-                yield true;
-            }
-            case CONSUMER_RESET -> stream.resetConsumer((int) in.varint(), in.varint());
-            case CONSUMER_PAUSE -> pause(stream, in.text(), in.varint());
-            case TICK, TICK_V2 -> expire(stream, now, type == RecordType.TICK);
-            case MESSAGES_LOST -> lose(stream, in);
-            case IMPORT -> {
-                StreamCopy.takeMessages(stream, in);
-                yield true;
-            }
-            case IMPORT_END -> {
-                StreamCopy.takeRest(stream, in);
-                yield true;
-            }
-            case ADOPT -> {
-                long generation = in.varint();
-                stream.assigned(generation, in.varint());
-                byGeneration.put(generation, stream);
-                yield stream;
-            }
-            case FENCE -> {
-                stream.fence(in.varint());
-                yield true;
-            }
-            case UNFENCE -> {
-                stream.unfence(in.varint());
-                yield true;
-            }
-            default -> throw new IllegalStateException("record " + type + " in the wrong place");
-        };
-    }
-
-    /** Without replicas there is no other copy to wait for, so a damaged message that expiry meets is lost at once. */
-    private boolean expire(StreamMachine stream, long now, boolean legacy) {
-        LongStream.Builder lost = LongStream.builder();
-        try {
-            while (true) {
-                try {
-                    RetentionRules.expire(stream, now, legacy);
-                    return true;
-                } catch (DamagedMessageException e) {
-                    if (replicated || !stream.store().isDamaged(e.sequence())) {
-                        throw e;
-                    }
-                    stream.lose(e.sequence());
-                    lost.add(e.sequence());
-                }
-            }
-        } finally {
-            reportLost(stream, lost);
-        }
-    }
-
-    private boolean lose(StreamMachine stream, ByteReader in) {
-        LongStream.Builder lost = LongStream.builder();
-        while (in.hasMore()) {
-            long sequence = in.varint();
-            if (stream.lose(sequence)) {
-                lost.add(sequence);
-            }
-        }
-        reportLost(stream, lost);
-        return true;
-    }
-
-    private void reportLost(StreamMachine stream, LongStream.Builder lost) {
-        long[] sequences = lost.build().toArray();
-        if (sequences.length > 0) {
-            listener.messagesLost(stream, sequences);
-        }
-    }
-
-    private static StreamMachine update(StreamMachine stream, ByteReader in) {
-        StreamConfig config = JetStreamJson.readOwn(in.block(), StreamConfig.class);
-        long version = in.hasMore() ? in.varint() : 0;
-        if (version == 0 || version > stream.version()) {
-            stream.reconfigure(config);
-            stream.assigned(stream.generation(), version);
-        }
-        return stream;
-    }
-
-    private static long purge(StreamMachine stream, ByteReader in) {
-        long count = in.varint();
-        List<String> patterns = new ArrayList<>();
-        for (long i = 0; i < count; i++) {
-            patterns.add(in.latin());
-        }
-        return stream.purge(SubjectFilter.of(patterns), in.varint(), in.varint());
-    }
-
-    private static ConsumerState putConsumer(StreamMachine stream, long now, ByteReader in) {
-        String name = in.text();
-        ConsumerAction action = ConsumerAction.fromWire(in.text());
-        int limit = (int) in.varint();
-        return stream.putConsumer(name, JetStreamJson.readOwn(in.block(), ConsumerConfig.class), action, now, limit);
-    }
-
-    private static Object pause(StreamMachine stream, String name, long until) {
-        ConsumerState consumer = stream.consumer(name);
-        if (consumer == null) {
-            return new Refused(JsError.CONSUMER_NOT_FOUND.of());
-        }
-        ConsumerConfig next = consumer.config().toBuilder()
-                .pauseUntil(until == 0 ? null : GoTime.instant(until))
-                .build();
-        stream.setConsumerConfig(consumer, next);
-        return consumer;
     }
 
     public StoredBytes storedBytes() {

@@ -2,7 +2,6 @@ package io.penstock.jetstream.stream;
 
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.StreamDirectory;
-import io.penstock.jetstream.consumer.ConsumerLeader;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.quota.QuotaKey;
 import io.penstock.jetstream.quota.StreamAmount;
@@ -52,7 +51,7 @@ public final class AccountStreams {
 
     /** A suspension of the account began or ended. */
     public void suspensionChanged() {
-        led.values().forEach(stream -> stream.consumers().forEach(ConsumerLeader::resume));
+        led.values().forEach(stream -> stream.ledConsumers().resume());
     }
 
     /** Whether the account is enabled and this node serves it. */

@@ -1,8 +1,8 @@
 package io.penstock.jetstream.stream;
 
+import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.BatchRecord;
 import io.penstock.jetstream.state.BatchResult;
-import io.penstock.jetstream.state.StreamSet;
 import io.penstock.jetstream.state.header.BatchPart;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.binary.ByteWriter;
@@ -96,15 +96,15 @@ final class BatchCommit implements Incoming {
     }
 
     @Override
-    public void applied(Object result) {
-        if (result == StreamSet.GONE && stream.account().loopContext().clustered()) {
+    public void applied(ApplyResult result) {
+        if (result == ApplyResult.GONE && stream.account().loopContext().clustered()) {
             stream.park(this);
             return;
         }
         drop();
         switch (result) {
             case BatchResult taken -> stream.replies().committed(this, taken);
-            case StreamSet.Refused refused -> stream.refuse(reply, refused.error());
+            case ApplyResult.Refused refused -> stream.refuse(reply, refused.error());
             case null, default -> stream.refuse(reply, JsError.STREAM_INVALID.of());
         }
     }

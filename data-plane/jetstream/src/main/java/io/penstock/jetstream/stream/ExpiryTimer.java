@@ -2,10 +2,10 @@ package io.penstock.jetstream.stream;
 
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.ExpiryCheck;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
-import io.penstock.jetstream.state.StreamSet;
 
 /** Lets the messages of a stream that is at work here expire when their time has come. Owned by the loop. */
 final class ExpiryTimer {
@@ -90,7 +90,7 @@ final class ExpiryTimer {
             RecordType tick = machine.config().subjectDeleteMarkerTtl() > 0 ? RecordType.TICK_V2 : RecordType.TICK;
             engine.propose(tick, machine.id(), new byte[0], result -> {
                 // While the log takes nothing, nothing expires; a tick without outcome is seen to by resync.
-                if (!(result instanceof StreamSet.Refused)) {
+                if (!(result instanceof ApplyResult.Refused)) {
                     expired();
                 }
             });

@@ -1,7 +1,7 @@
 package io.penstock.jetstream.stream;
 
+import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.FastBatchRecord;
-import io.penstock.jetstream.state.StreamSet;
 import io.penstock.jetstream.state.header.BatchPart;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
@@ -42,14 +42,14 @@ final class FastBatchWrite implements Incoming {
     }
 
     @Override
-    public void applied(Object result) {
+    public void applied(ApplyResult result) {
         if (result instanceof FastBatchRecord.Results results) {
             batch.written(messages, results.messages());
             return;
         }
-        if (result != StreamSet.GONE || !stream.account().loopContext().clustered()) {
+        if (result != ApplyResult.GONE || !stream.account().loopContext().clustered()) {
             ApiError error =
-                    result instanceof StreamSet.Refused refused ? refused.error() : JsError.STREAM_INVALID.of();
+                    result instanceof ApplyResult.Refused refused ? refused.error() : JsError.STREAM_INVALID.of();
             stream.refuse(reply(), error);
         }
         drop();

@@ -1,10 +1,10 @@
 package io.penstock.jetstream.stream;
 
 import io.penstock.broker.internal.InboundMessage;
+import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.BatchRecord;
 import io.penstock.jetstream.state.PublishResult;
 import io.penstock.jetstream.state.RecordType;
-import io.penstock.jetstream.state.StreamSet;
 import io.penstock.jetstream.state.header.BatchPart;
 import io.penstock.jetstream.state.header.LegacyHeaders;
 import io.penstock.protocol.binary.ByteWriter;
@@ -133,8 +133,8 @@ public final class PublishCommand implements Incoming {
     }
 
     @Override
-    public void applied(Object result) {
-        if (result == StreamSet.GONE && stream.account().loopContext().clustered()) {
+    public void applied(ApplyResult result) {
+        if (result == ApplyResult.GONE && stream.account().loopContext().clustered()) {
             // It moved on meanwhile, and the message follows it.
             stream.park(this);
             return;
@@ -142,7 +142,7 @@ public final class PublishCommand implements Incoming {
         drop();
         switch (result) {
             case PublishResult published -> stream.replies().published(this, published);
-            case StreamSet.Refused refused -> stream.refuse(reply, refused.error());
+            case ApplyResult.Refused refused -> stream.refuse(reply, refused.error());
             case null, default -> stream.refuse(reply, JsError.STREAM_INVALID.of());
         }
     }

@@ -5,11 +5,13 @@ import io.penstock.broker.internal.InternalClient.InternalHandler;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.Interest;
-import io.penstock.jetstream.consumer.ConsumedStream;
 import io.penstock.jetstream.consumer.ConsumerGroup;
 import io.penstock.jetstream.consumer.ConsumerLeader;
+import io.penstock.jetstream.consumer.LedConsumers;
+import io.penstock.jetstream.group.DeferredCleanup;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.Waiter;
+import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.BatchRecord;
 import io.penstock.jetstream.state.FastBatchRecord;
 import io.penstock.jetstream.state.Phase;
@@ -25,7 +27,6 @@ import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -35,7 +36,7 @@ import java.util.concurrent.CompletableFuture;
  * One stream on the leader: takes messages in, tells publishers, wakes consumers, lets messages expire. Owned by the
  * loop, but for {@link #receive}.
  */
-public final class StreamLeader implements StreamEvents, ConsumedStream {
+public final class StreamLeader implements StreamEvents {
     private final GroupContext engine;
     private final ConsumerGroup consumerGroup;
     private final WriteAdmission admission;
@@ -44,7 +45,8 @@ public final class StreamLeader implements StreamEvents, ConsumedStream {
     private final Runnable reconfigured;
     private final StreamUsage usage;
     private final StreamMachine machine;
-    private final TreeMap<String, ConsumerLeader> consumers = new TreeMap<>();
+    private final LedConsumers consumers;
+    private final DeferredCleanup cleanup;
     private final Interest interest;
     private final Ingest ingest;
     private final StreamQuota quota = new StreamQuota(this);
@@ -103,10 +105,11 @@ public final class StreamLeader implements StreamEvents, ConsumedStream {
         this.fastBatches = new FastBatches(this, engine.loop());
         this.batches = new OpenBatches(this, engine.loop());
         this.expiry = new ExpiryTimer(engine, machine);
+        this.cleanup = new DeferredCleanup(engine, machine);
+        this.consumers = new LedConsumers(consumerGroup, account, machine, this::held);
         held = machine.phase() == Phase.FENCED;
         machine.listen(this);
         changed();
-        machine.consumers().forEach(c -> consumers.put(c.name(), new ConsumerLeader(consumerGroup, this, c)));
     }
 
     private void changed() {
@@ -134,7 +137,7 @@ public final class StreamLeader implements StreamEvents, ConsumedStream {
     void announce() {
         if (engine.replicated() && engine.log() instanceof RaftGroup log) {
             account.advisories().leaderElected(name(), log.replicas());
-            machine.consumers().forEach(consumer -> announce(consumer.name()));
+            consumers.announce(this::announce);
         }
     }
 
@@ -153,7 +156,8 @@ public final class StreamLeader implements StreamEvents, ConsumedStream {
         }
         serving = true;
         subscribe();
-        consumers.values().forEach(ConsumerLeader::start);
+        consumers.start();
+        cleanup.start();
         expiry.start();
     }
 
@@ -191,12 +195,8 @@ public final class StreamLeader implements StreamEvents, ConsumedStream {
     }
 
     public void resync() {
-        for (ConsumerState committed : machine.consumers()) {
-            ConsumerLeader consumer = consumers.get(committed.name());
-            if (consumer != null && machine.tracks(committed)) {
-                consumer.resync(committed);
-            }
-        }
+        consumers.resync();
+        cleanup.reschedule();
         expiry.expired();
     }
 
@@ -207,7 +207,8 @@ public final class StreamLeader implements StreamEvents, ConsumedStream {
     private void stopServing(String reason) {
         serving = false;
         interest.none();
-        consumers.values().forEach(c -> c.stop(reason));
+        consumers.stop(reason);
+        cleanup.stop();
         batches.clear();
         fastBatches.clear();
         expiry.stop();
@@ -217,7 +218,6 @@ public final class StreamLeader implements StreamEvents, ConsumedStream {
         writeOff();
         stopServing(held ? "Leadership Change" : "Consumer Deleted");
         machine.listen(StreamEvents.NONE);
-        consumers.clear();
         endArrival();
         parked.forEach(Incoming::missed);
         parked.clear();
@@ -231,14 +231,14 @@ public final class StreamLeader implements StreamEvents, ConsumedStream {
     /** Lets the stream rest, so that the other group can take all of it; completes once that is in the log. */
     public void fence(long version, CompletableFuture<byte[]> done) {
         held = true;
-        consumers.values().forEach(ConsumerLeader::logProgress);
+        consumers.logProgress();
         engine.propose(
                 RecordType.FENCE,
                 machine.id(),
                 new ByteWriter(10).varint(version).toBytes(),
                 new Waiter() {
                     @Override
-                    public void applied(Object result) {
+                    public void applied(ApplyResult result) {
                         done.complete(Headers.NONE);
                     }
 
@@ -262,7 +262,6 @@ public final class StreamLeader implements StreamEvents, ConsumedStream {
         }
     }
 
-    @Override
     public boolean held() {
         return held;
     }
@@ -282,7 +281,8 @@ public final class StreamLeader implements StreamEvents, ConsumedStream {
         serving = false;
         streams.letGo(this);
         usage.close();
-        consumers.values().forEach(c -> c.stop("Leadership Change"));
+        consumers.stop("Leadership Change");
+        cleanup.stop();
         batches.clear();
         fastBatches.clear();
         expiry.stop();
@@ -334,7 +334,7 @@ public final class StreamLeader implements StreamEvents, ConsumedStream {
         }
         overlaps = false;
         resync();
-        consumers.values().forEach(ConsumerLeader::resume);
+        consumers.resume();
         List<Incoming> waiting = List.copyOf(parked);
         parked.clear();
         waiting.forEach(Incoming::run);
@@ -460,71 +460,63 @@ public final class StreamLeader implements StreamEvents, ConsumedStream {
 
     @Override
     public boolean wantsSubject(long sequence) {
-        for (ConsumerLeader consumer : consumers.values()) {
-            if (consumer.wantsSubject(sequence)) {
-                return true;
-            }
-        }
-        return false;
+        return consumers.wantsSubject(sequence);
     }
 
     @Override
     public void stored(long sequence, String subject) {
         changed();
-        for (ConsumerLeader consumer : consumers.values()) {
-            consumer.stored(sequence, subject);
-        }
+        consumers.stored(sequence, subject);
         expiry.stored();
+        cleanup.stored();
+    }
+
+    @Override
+    public void skipped(long sequence) {
+        changed();
+        cleanup.stored();
     }
 
     @Override
     public void removed(long sequence, String subject) {
         changed();
-        for (ConsumerLeader consumer : consumers.values()) {
-            consumer.removed(sequence, subject);
-        }
+        consumers.removed(sequence, subject);
     }
 
     @Override
     public void purged() {
         changed();
-        consumers.values().forEach(ConsumerLeader::purged);
+        consumers.purged();
+    }
+
+    @Override
+    public void cleanupDeferred() {
+        cleanup.reschedule();
     }
 
     @Override
     public void consumerAdded(ConsumerState state) {
         changed();
-        ConsumerLeader consumer = new ConsumerLeader(consumerGroup, this, state);
-        consumers.put(state.name(), consumer);
+        consumers.consumerAdded(state);
         if (serving) {
-            consumer.start();
             announce(state.name());
         }
     }
 
     @Override
     public void consumerChanged(ConsumerState state, ConsumerConfig before) {
-        ConsumerLeader consumer = consumers.get(state.name());
-        if (consumer != null) {
-            consumer.reconfigured(state.config());
-        }
+        consumers.consumerChanged(state, before);
     }
 
     @Override
     public void consumerReset(ConsumerState state) {
-        ConsumerLeader consumer = consumers.get(state.name());
-        if (consumer != null) {
-            consumer.reset(state);
-        }
+        consumers.consumerReset(state);
     }
 
     @Override
     public void consumerRemoved(ConsumerState state) {
         changed();
-        ConsumerLeader consumer = consumers.remove(state.name());
-        if (consumer != null) {
-            consumer.stop("Consumer Deleted");
-        }
+        consumers.consumerRemoved(state);
     }
 
     @Override
@@ -543,31 +535,19 @@ public final class StreamLeader implements StreamEvents, ConsumedStream {
             subscribe();
             expiry.stop();
             expiry.start();
+            cleanup.reschedule();
         }
     }
 
     // --- consumers ------------------------------------------------------------------------------------------------
 
-    /** Puts a consumer's progress where it belongs. */
-    @Override
-    public void progress(ConsumerLeader consumer, byte[] ops, Waiter waiter) {
-        ByteWriter body = new ByteWriter(ops.length + 15);
-        body.varint(consumer.live().id()).varint(consumer.live().epoch()).raw(ops, 0, ops.length);
-        if (machine.isVolatile()) {
-            machine.consumerOps(new ByteReader(body.toBytes()), engine.loop().now());
-            changed();
-            waiter.applied(true);
-        } else {
-            engine.propose(RecordType.CONSUMER_OPS, machine.id(), body.toBytes(), waiter);
-        }
-    }
-
+    /** See {@link LedConsumers#get}. */
     public ConsumerLeader consumer(String name) {
         return consumers.get(name);
     }
 
-    public Collection<ConsumerLeader> consumers() {
-        return new ArrayList<>(consumers.values());
+    public LedConsumers ledConsumers() {
+        return consumers;
     }
 
     public String name() {
@@ -579,12 +559,10 @@ public final class StreamLeader implements StreamEvents, ConsumedStream {
         return since;
     }
 
-    @Override
     public StreamMachine machine() {
         return machine;
     }
 
-    @Override
     public AccountContext account() {
         return account;
     }

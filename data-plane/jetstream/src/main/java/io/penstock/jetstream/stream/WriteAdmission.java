@@ -2,7 +2,7 @@ package io.penstock.jetstream.stream;
 
 import io.penstock.jetstream.group.DiskSpace;
 import io.penstock.jetstream.group.GroupContext;
-import io.penstock.jetstream.state.StreamSet;
+import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.protocol.jetstream.JsError;
 import java.util.ArrayDeque;
 
@@ -33,7 +33,7 @@ public final class WriteAdmission {
 
     private boolean passes(Incoming command) {
         if (room.full()) {
-            command.applied(new StreamSet.Refused(JsError.STORAGE_RESOURCES_EXCEEDED.of()));
+            command.applied(new ApplyResult.Refused(JsError.STORAGE_RESOURCES_EXCEEDED.of()));
             return false;
         }
         if (waiting.isEmpty() && !room.behind()) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.penstock.consensus.ReplicatedLog;
 import io.penstock.consensus.TestingGroupLoop;
 import io.penstock.consensus.TestingLog;
+import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.protocol.binary.ByteReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ class BatcherTest {
 
     private static final Waiter ASYNC = new Waiter() {
         @Override
-        public void applied(Object result) {}
+        public void applied(ApplyResult result) {}
 
         @Override
         public boolean async() {

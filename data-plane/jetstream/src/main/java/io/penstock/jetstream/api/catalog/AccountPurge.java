@@ -8,9 +8,9 @@ import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.loop.Countdown;
+import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
-import io.penstock.jetstream.state.StreamSet;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
@@ -99,8 +99,8 @@ final class AccountPurge {
         StreamMachine stream = streams.next();
         group.context().propose(RecordType.STREAM_DELETE, stream.id(), new byte[0], new Waiter() {
             @Override
-            public void applied(Object result) {
-                if (result instanceof StreamSet.Refused refused && !refused.equals(StreamSet.GONE)) {
+            public void applied(ApplyResult result) {
+                if (result instanceof ApplyResult.Refused refused && !refused.equals(ApplyResult.GONE)) {
                     done.accept(refused.error());
                     return;
                 }

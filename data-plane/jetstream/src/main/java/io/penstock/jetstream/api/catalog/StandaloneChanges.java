@@ -11,14 +11,15 @@ import io.penstock.jetstream.api.request.RequestBodies;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.request.Views;
 import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.jetstream.group.DeferredCleanup;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
-import io.penstock.jetstream.state.StreamSet;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
@@ -137,10 +138,11 @@ final class StandaloneChanges {
 
     private static void propose(Change change, ApiCall call, StreamLeader stream, StreamConfig config) {
         byte[] body = new ByteWriter(512).block(JetStreamJson.write(config)).toBytes();
-        stream.group().propose(RecordType.STREAM_UPDATE, stream.id(), body, change.outcome(call, () -> {
-            Responder.ok(call, UPDATE, JetStreamJson.tree(Views.stream(stream, true, false, null, null)));
-            call.account().advisories().stream("UPDATED", config.name(), "modify");
-        }));
+        DeferredCleanup.propose(
+                stream.group(), stream.machine(), RecordType.STREAM_UPDATE, body, change.outcome(call, () -> {
+                    Responder.ok(call, UPDATE, JetStreamJson.tree(Views.stream(stream, true, false, null, null)));
+                    call.account().advisories().stream("UPDATED", config.name(), "modify");
+                }));
     }
 
     void delete(ApiCall call, String name) {
@@ -228,9 +230,9 @@ final class StandaloneChanges {
         Waiter outcome(ApiCall at, Runnable success) {
             return new Waiter() {
                 @Override
-                public void applied(Object result) {
+                public void applied(ApplyResult result) {
                     end();
-                    if (result instanceof StreamSet.Refused refused) {
+                    if (result instanceof ApplyResult.Refused refused) {
                         Responder.refused(at, type, refused);
                     } else {
                         success.run();

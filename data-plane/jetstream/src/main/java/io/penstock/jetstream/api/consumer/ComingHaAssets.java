@@ -2,7 +2,7 @@ package io.penstock.jetstream.api.consumer;
 
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.group.GroupContext;
-import io.penstock.jetstream.state.ConsumerRules;
+import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.ConsumerConfig;

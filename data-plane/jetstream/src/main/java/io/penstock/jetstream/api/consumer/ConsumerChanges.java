@@ -2,22 +2,25 @@ package io.penstock.jetstream.api.consumer;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.account.AccountQuotas;
+import io.penstock.jetstream.account.MemoryLedger;
 import io.penstock.jetstream.api.request.AuditEvents;
 import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.ClusterViews;
 import io.penstock.jetstream.api.request.DryRun;
 import io.penstock.jetstream.api.request.Requests;
 import io.penstock.jetstream.api.request.Responder;
-import io.penstock.jetstream.api.request.Views;
 import io.penstock.jetstream.config.ConsumerConfigRules;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.config.StreamConfigRules;
 import io.penstock.jetstream.consumer.ConsumerLeader;
+import io.penstock.jetstream.group.DeferredCleanup;
+import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.HostedAccount;
-import io.penstock.jetstream.state.ConsumerRules;
+import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
-import io.penstock.jetstream.state.StreamSet;
+import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
@@ -35,12 +38,14 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Random;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Requests that create, change, pause, set back and remove consumers. */
 public final class ConsumerChanges {
     private static final String NAME_LETTERS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
     private static final String CREATED = "consumer_create_response";
+    private static final String RESET = "consumer_reset_response";
 
     private final JetStreamOptions options;
     private final ComingHaAssets coming = new ComingHaAssets();
@@ -135,7 +140,7 @@ public final class ConsumerChanges {
         }
         Consumer<ApiError> refused = error -> {
             // A request for the same consumer may have taken the last place meanwhile.
-            if (stream.consumer(id) != null) {
+            if (stream.machine().consumer(id) != null) {
                 put(call, stream, id, config, body, new AccountQuotas.Hold());
             } else {
                 Responder.error(call, CREATED, error);
@@ -147,36 +152,77 @@ public final class ConsumerChanges {
     /** Proposes the consumer. This may run after a wait for room, so it throws nothing. */
     private void put(
             ApiCall call, StreamLeader stream, String id, ConsumerConfig config, byte[] body, AccountQuotas.Hold hold) {
-        HostedAccount account = call.account();
-        boolean exists = stream.consumer(id) != null;
+        boolean exists = stream.machine().consumer(id) != null;
         if (DryRun.answered(call, CREATED, config)) {
             hold.release();
             return;
         }
+        long bytes = growth(stream.machine(), id, config);
+        ApiError noMemory = bytes > 0 ? stream.account().memoryRefusal(bytes) : null;
         Runnable arrived;
         try {
+            if (noMemory != null) {
+                throw new JsException(noMemory);
+            }
             arrived = coming.admit(stream, id, config);
         } catch (JsException e) {
             hold.release();
             Responder.error(call, CREATED, e.error());
             return;
         }
-        stream.group().propose(RecordType.CONSUMER_PUT, stream.id(), body, hold.until(result -> {
-            if (result instanceof StreamSet.Refused refused) {
+        String action = exists ? "update" : "create";
+        Waiter waiter = hold.until(result -> {
+            if (result instanceof ApplyResult.Refused refused) {
                 Responder.refused(call, CREATED, refused);
                 return;
             }
-            ConsumerLeader consumer = stream.consumer(id);
-            if (consumer == null) {
-                Responder.error(call, CREATED, JsError.CONSUMER_NOT_FOUND.of());
-                return;
+            ConsumerInfos.ofOne(call, CREATED, stream, id, info -> {
+                Responder.ok(call, CREATED, info);
+                stream.account().advisories().consumer("CREATED", stream.name(), id, action);
+                AuditEvents.consumer(call, action, stream.name(), config);
+            });
+        });
+        Runnable release = reserve(stream, bytes);
+        if (exists) {
+            DeferredCleanup.propose(stream.group(), stream.machine(), RecordType.CONSUMER_PUT, body, waiter);
+        } else {
+            stream.group().propose(RecordType.CONSUMER_PUT, stream.id(), body, waiter);
+        }
+        stream.group().afterPending(stream.account().name(), () -> {
+            arrived.run();
+            release.run();
+        });
+    }
+
+    /** By how much the stream's memory grows with this consumer, or with this update of it. */
+    private static long growth(StreamMachine stream, String name, ConsumerConfig config) {
+        ConsumerState existing = stream.consumer(name);
+        return existing == null
+                ? stream.memoryBytesOf(name, config)
+                : ConsumerState.memoryBytes(name, config) - ConsumerState.memoryBytes(name, existing.config());
+    }
+
+    /**
+     * Charges the account ahead of the stream, so that requests that come at once do not share the same room.
+     *
+     * @return to be run when the record has its outcome
+     */
+    private static Runnable reserve(StreamLeader stream, long bytes) {
+        MemoryLedger.Share memory = stream.account().shared().memory();
+        long reserved = Math.max(0, bytes);
+        memory.charge(reserved);
+        BooleanSupplier release = () -> {
+            memory.charge(-reserved);
+            return false;
+        };
+        return () -> {
+            if (stream.machine().hasWork()) {
+                // The search for the consumer's start is ahead in the account's queue.
+                stream.account().inSlices(release);
+            } else {
+                release.getAsBoolean();
             }
-            Responder.ok(call, CREATED, JetStreamJson.tree(Views.consumer(stream, consumer, true)));
-            account.advisories()
-                    .consumer("CREATED", stream.machine().config().name(), id, exists ? "update" : "create");
-            AuditEvents.consumer(call, exists ? "update" : "create", stream.name(), config);
-        }));
-        stream.group().afterPending(stream.account().name(), arrived);
+        };
     }
 
     /** Says at once what the log would say later; answers whether there is such a consumer. */
@@ -184,11 +230,11 @@ public final class ConsumerChanges {
             StreamLeader stream, String name, ConsumerConfig config, ConsumerAction action, int limit) {
         ConsumerState existing = stream.machine().consumer(name);
         if (existing == null) {
-            ConsumerRules.checkNew(stream.machine(), config, action, limit);
+            ConsumerRules.checkNew(stream.machine().config(), stream.machine().consumerTable(), config, action, limit);
             return false;
         }
         ConsumerConfig next = ConsumerRules.keepingPause(existing.config(), config);
-        ConsumerRules.checkUpdate(stream.machine(), existing, next, action);
+        ConsumerRules.checkUpdate(stream.machine().config(), stream.machine().consumerTable(), existing, next, action);
         String target = existing.config().deliverSubject();
         if (!target.equals(next.deliverSubject()) && stream.account().hasInterest(Subjects.fromUtf8(target))) {
             throw JsError.CONSUMER_NAME_EXIST.raise();
@@ -202,7 +248,7 @@ public final class ConsumerChanges {
             for (int i = 0; i < 8; i++) {
                 name.append(NAME_LETTERS.charAt(random.nextInt(NAME_LETTERS.length())));
             }
-            if (stream.consumer(name.toString()) == null) {
+            if (stream.machine().consumer(name.toString()) == null) {
                 return name.toString();
             }
         }
@@ -215,8 +261,8 @@ public final class ConsumerChanges {
         StreamLeader stream = Calls.stream(call, streamName);
         ConsumerConfig config = ConsumerRequests.consumer(stream, name).config();
         byte[] body = new ByteWriter(32).text(name).toBytes();
-        stream.group().propose(RecordType.CONSUMER_DELETE, stream.id(), body, result -> {
-            if (Boolean.TRUE.equals(result)) {
+        DeferredCleanup.propose(stream.group(), stream.machine(), RecordType.CONSUMER_DELETE, body, result -> {
+            if (result == ApplyResult.Status.DONE) {
                 Responder.success(call, "consumer_delete_response");
                 call.account().advisories().consumer("DELETED", streamName, name, "delete");
                 AuditEvents.consumer(call, "delete", streamName, config);
@@ -235,7 +281,7 @@ public final class ConsumerChanges {
         long nanos = until.equals(GoTime.ZERO) ? 0 : Math.max(0, GoTime.nanos(until));
         byte[] body = new ByteWriter(48).text(name).varint(nanos).toBytes();
         stream.group().propose(RecordType.CONSUMER_PAUSE, stream.id(), body, result -> {
-            if (result instanceof StreamSet.Refused refused) {
+            if (result instanceof ApplyResult.Refused refused) {
                 Responder.refused(call, "consumer_pause_response", refused);
                 return;
             }
@@ -263,15 +309,16 @@ public final class ConsumerChanges {
         long target = request.seq() > 0 ? request.seq() : consumer.live().ackFloorStream() + 1;
         byte[] body =
                 new ByteWriter(24).varint(consumer.live().id()).varint(target).toBytes();
-        stream.group().propose(RecordType.CONSUMER_RESET, stream.id(), body, result -> {
-            ConsumerLeader now = stream.consumer(name);
-            if (!(result instanceof Long sequence) || sequence == 0 || now == null) {
-                Responder.error(call, "consumer_reset_response", JsError.CONSUMER_NOT_FOUND.of());
+        ConsumerConfig config = consumer.config();
+        DeferredCleanup.propose(stream.group(), stream.machine(), RecordType.CONSUMER_RESET, body, result -> {
+            if (!(result instanceof ApplyResult.Count sequence)) {
+                Responder.error(call, RESET, JsError.CONSUMER_NOT_FOUND.of());
                 return;
             }
-            ObjectNode fields = JetStreamJson.tree(Views.consumer(stream, now, true));
-            Responder.ok(call, "consumer_reset_response", fields.put("reset_seq", sequence));
-            AuditEvents.consumer(call, "update", streamName, now.config());
+            ConsumerInfos.ofOne(call, RESET, stream, name, info -> {
+                Responder.ok(call, RESET, info.put("reset_seq", sequence.value()));
+                AuditEvents.consumer(call, "update", streamName, config);
+            });
         });
     }
 

@@ -10,17 +10,20 @@ import io.penstock.jetstream.api.request.Views;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.consumer.ConsumerLeader;
 import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.consumer.ConsumerTable;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.InvalidJsonException;
-import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Requests that look at consumers, and requests for messages. */
 public final class ConsumerRequests {
+    private static final String LISTED = "consumer_list_response";
+    private static final String SHOWN = "consumer_info_response";
 
     private final JetStreamOptions options;
 
@@ -30,31 +33,32 @@ public final class ConsumerRequests {
 
     public void names(ApiCall call, String stream) throws InvalidJsonException {
         Requests.Paged request = Calls.optional(call, Requests.Paged.class, options.strict());
-        List<ConsumerLeader> all = new ArrayList<>(Calls.stream(call, stream).consumers());
+        ConsumerTable all = Calls.stream(call, stream).machine().consumerTable();
         int from = Pages.from(request.offset(), all.size());
         ObjectNode fields = Pages.page(all.size(), from, Views.NAMES_PAGE);
         ArrayNode names = fields.putArray("consumers");
-        Pages.slice(all, from, Views.NAMES_PAGE).forEach(c -> names.add(c.name()));
+        all.page(from, Views.NAMES_PAGE).forEach(c -> names.add(c.name()));
         Responder.ok(call, "consumer_names_response", fields);
     }
 
     public void list(ApiCall call, String stream) throws InvalidJsonException {
         Requests.Paged request = Calls.optional(call, Requests.Paged.class, options.strict());
         StreamLeader owner = Calls.stream(call, stream);
-        List<ConsumerLeader> all = new ArrayList<>(owner.consumers());
+        ConsumerTable all = owner.machine().consumerTable();
         int from = Pages.from(request.offset(), all.size());
         ObjectNode fields = Pages.page(all.size(), from, Views.LIST_PAGE);
-        ArrayNode list = fields.putArray("consumers");
-        Pages.slice(all, from, Views.LIST_PAGE)
-                .forEach(c -> list.add(JetStreamJson.tree(Views.consumer(owner, c, false))));
-        Responder.ok(call, "consumer_list_response", fields);
+        List<String> names = all.page(from, Views.LIST_PAGE).stream()
+                .map(ConsumerState::name)
+                .toList();
+        ConsumerInfos.ofAll(call, LISTED, owner, names, infos -> {
+            fields.putArray("consumers").addAll(infos);
+            Responder.ok(call, LISTED, fields);
+        });
     }
 
     public void info(ApiCall call, String stream, String name) {
         Calls.expectEmpty(call);
-        StreamLeader owner = Calls.stream(call, stream);
-        Responder.ok(
-                call, "consumer_info_response", JetStreamJson.tree(Views.consumer(owner, consumer(owner, name), true)));
+        ConsumerInfos.ofOne(call, SHOWN, Calls.stream(call, stream), name, info -> Responder.ok(call, SHOWN, info));
     }
 
     public static ConsumerLeader consumer(StreamLeader stream, String name) {
@@ -71,13 +75,13 @@ public final class ConsumerRequests {
             return;
         }
         StreamLeader owner = call.account().stream(stream);
-        ConsumerLeader consumer = owner == null ? null : owner.consumer(name);
-        if (consumer == null) {
+        ConsumerConfig config = owner == null ? null : owner.ledConsumers().config(name);
+        if (config == null) {
             status(call, "503", "Nats-Subject: " + Subjects.toUtf8(call.subject()) + "\r\n");
-        } else if (consumer.config().deliverSubject().isEmpty() && Calls.levelTooHigh(call)) {
+        } else if (config.deliverSubject().isEmpty() && Calls.levelTooHigh(call)) {
             status(call, "412 Required Api Level", "");
         } else {
-            consumer.pull(call.reply(), call.body());
+            owner.ledConsumers().pull(name, call.reply(), call.body());
         }
     }
 

@@ -4,8 +4,8 @@ import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.host.HostedAccount;
-import io.penstock.jetstream.state.ConsumerRules;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StreamConfig;
@@ -17,15 +17,14 @@ import io.penstock.protocol.jetstream.StreamConfig;
 public record ConsumerTiers(JetStreamOptions options, HostedAccount account, StreamConfig stream) {
     /** @throws io.penstock.protocol.jetstream.JsException 10120 when there are none */
     JetStreamLimits limits(ConsumerConfig consumer) {
-        JetStreamLimits limits = Resources.limits(account.context(), tier(consumer));
+        JetStreamLimits limits = Resources.limits(account.context(), tier(ConsumerRules.replicas(consumer, stream)));
         if (limits == null) {
             throw JsError.NO_LIMITS.raise();
         }
         return limits;
     }
 
-    private int tier(ConsumerConfig consumer) {
-        int own = ConsumerRules.replicas(consumer, stream);
+    private int tier(int own) {
         return tiered() && Resources.limits(account.context(), own) != null ? own : stream.numReplicas();
     }
 
@@ -37,8 +36,8 @@ public record ConsumerTiers(JetStreamOptions options, HostedAccount account, Str
     int mostWith(StreamMachine machine, ConsumerConfig consumer) {
         long places = limits(consumer).consumers();
         if (places > 0 && tiered()) {
-            int tier = tier(consumer);
-            places += ConsumerRules.count(machine, other -> tier(other) != tier);
+            int tier = tier(ConsumerRules.replicas(consumer, stream));
+            places += machine.consumerTable().counted(stream, replicas -> tier(replicas) != tier);
         }
         return most(places);
     }

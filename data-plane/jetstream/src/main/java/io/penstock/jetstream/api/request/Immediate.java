@@ -1,6 +1,7 @@
 package io.penstock.jetstream.api.request;
 
 import io.penstock.jetstream.group.Waiter;
+import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.stream.StreamLeader;
 import java.util.function.Supplier;
@@ -10,7 +11,7 @@ public final class Immediate {
     private Immediate() {}
 
     public static void propose(
-            StreamLeader stream, RecordType type, byte[] body, Supplier<Object> inMemory, Waiter waiter) {
+            StreamLeader stream, RecordType type, byte[] body, Supplier<ApplyResult> inMemory, Waiter waiter) {
         if (stream.machine().isVolatile()) {
             waiter.applied(inMemory.get());
         } else {

@@ -3,7 +3,7 @@ package io.penstock.jetstream.api.request;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.GroupHost;
-import io.penstock.jetstream.state.StreamSet;
+import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.GoTime;
@@ -31,8 +31,8 @@ public final class Responder {
     }
 
     /** Tells why a record was refused; not that the stream is gone, in a cluster: who has it, or the metadata, knows. */
-    public static void refused(ApiCall call, String type, StreamSet.Refused refused) {
-        if (refused != StreamSet.GONE || !call.account().host().clustered()) {
+    public static void refused(ApiCall call, String type, ApplyResult.Refused refused) {
+        if (refused != ApplyResult.GONE || !call.account().host().clustered()) {
             error(call, type, refused.error());
         }
     }

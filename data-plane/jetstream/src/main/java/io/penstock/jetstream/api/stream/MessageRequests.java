@@ -7,9 +7,9 @@ import io.penstock.jetstream.api.request.Requests;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
-import io.penstock.jetstream.state.StreamSet;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
@@ -107,15 +107,15 @@ public final class MessageRequests {
                 stream,
                 RecordType.MESSAGE_DELETE,
                 body,
-                () -> stream.machine().remove(request.seq(), null, erase),
+                () -> ApplyResult.Status.found(stream.machine().remove(request.seq(), null, erase)),
                 result -> deleted(call, stream, request.seq(), result));
     }
 
-    private static void deleted(ApiCall call, StreamLeader stream, long sequence, Object result) {
+    private static void deleted(ApiCall call, StreamLeader stream, long sequence, ApplyResult result) {
         String type = "stream_msg_delete_response";
-        if (result instanceof StreamSet.Refused refused) {
+        if (result instanceof ApplyResult.Refused refused) {
             Responder.refused(call, type, refused);
-        } else if (Boolean.TRUE.equals(result)) {
+        } else if (result == ApplyResult.Status.DONE) {
             Responder.success(call, type);
         } else {
             Responder.error(call, type, absent(stream.machine(), sequence));

@@ -6,8 +6,8 @@ import io.penstock.jetstream.api.request.Requests;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
-import io.penstock.jetstream.state.StreamSet;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
@@ -47,21 +47,23 @@ public final class PurgeRequests {
                 stream,
                 RecordType.PURGE,
                 body.toBytes(),
-                () -> stream.machine()
+                () -> new ApplyResult.Count(stream.machine()
                         .purge(
                                 request.filter() == null || request.filter().isEmpty()
                                         ? SubjectFilter.ALL
                                         : SubjectFilter.of(Subjects.fromUtf8(request.filter())),
                                 request.seq(),
-                                request.keep()),
+                                request.keep())),
                 result -> {
-                    if (result instanceof StreamSet.Refused refused) {
+                    if (result instanceof ApplyResult.Refused refused) {
                         Responder.refused(call, "stream_purge_response", refused);
                     } else {
                         Responder.ok(
                                 call,
                                 "stream_purge_response",
-                                JetStreamJson.object().put("success", true).put("purged", (Long) result));
+                                JetStreamJson.object()
+                                        .put("success", true)
+                                        .put("purged", ((ApplyResult.Count) result).value()));
                     }
                 });
     }

@@ -63,6 +63,10 @@ public final class ConsumerOps {
         return out.length();
     }
 
+    public void clear() {
+        out.clear();
+    }
+
     /** What was gathered; the next operation begins a new batch. */
     public byte[] take() {
         byte[] bytes = out.toBytes();

@@ -1,35 +1,47 @@
 package io.penstock.jetstream.state.consumer;
 
-import io.penstock.jetstream.state.StreamMachine;
+import static io.penstock.jetstream.state.index.LongTable.NONE;
+
+import io.penstock.jetstream.state.index.LongTable;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerConfig;
+import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
-import java.util.function.LongPredicate;
-import org.agrona.collections.LongHashSet;
 
 /**
  * How far a consumer has come: what it delivered, what of it is acknowledged. The log keeps one of these per consumer;
- * the leader keeps a second that runs ahead of the log by what is on its way into it.
+ * while the consumer is active, the leader keeps a second that runs ahead of the log by what is on its way into it.
  */
 public final class ConsumerState {
+    /** Heap of a consumer beside its configuration and tables, with its slots in {@link ConsumerTable}. */
+    private static final int FIXED_BYTES = 200;
+
     private final int id;
     private final String name;
     private final long created;
+    private final PendingSet pending;
     private ConsumerConfig config;
     private SubjectFilter filter;
-    private final PendingSet pending = new PendingSet();
-    private final LongHashSet exhausted = new LongHashSet();
+    private int configBytes;
 
-    /** What deliver policy last_per_subject begins with, in rising order; behind it the consumer goes on as usual. */
-    private long[] initial = {};
+    /** Messages that were delivered as often as allowed; null when there are none. */
+    private LongTable exhausted;
+
+    /** What deliver policy last_per_subject begins with, or null. Never changed, so copies share it. */
+    private LongTable initial;
+
+    /** Behind this sequence a consumer with {@link #initial} goes on as usual. */
+    private long resumeAfter;
+
+    /** The number of the table's snapshot that this object was made after; see {@link ConsumerTable#edit}. */
+    int snapshot;
 
     private long startSequence;
     private long deliveredConsumer;
@@ -50,16 +62,30 @@ public final class ConsumerState {
         this.id = id;
         this.name = name;
         this.created = created;
+        this.pending = new PendingSet();
         configure(config);
     }
 
-    /** Another of the same configuration, without progress. */
     private ConsumerState(ConsumerState other) {
         id = other.id;
         name = other.name;
         created = other.created;
+        pending = other.pending.copy();
         config = other.config;
         filter = other.filter;
+        configBytes = other.configBytes;
+        exhausted = other.exhausted == null ? null : other.exhausted.copy();
+        initial = other.initial;
+        resumeAfter = other.resumeAfter;
+        startSequence = other.startSequence;
+        deliveredConsumer = other.deliveredConsumer;
+        deliveredStream = other.deliveredStream;
+        deliveredAt = other.deliveredAt;
+        ackedAt = other.ackedAt;
+        redelivered = other.redelivered;
+        heldConsumer = other.heldConsumer;
+        heldStream = other.heldStream;
+        epoch = other.epoch;
     }
 
     /** The filters of a configuration as one filter of wire subjects. */
@@ -70,33 +96,41 @@ public final class ConsumerState {
     }
 
     public void configure(ConsumerConfig next) {
-        config = next;
-        filter = filterOf(next);
+        config = CompactConfig.of(name, next);
+        configBytes = CompactConfig.memoryBytes(name, config);
+        filter = filterOf(config);
     }
 
     /** Begins at {@code sequence}, the first that may be delivered. */
     public void startAt(long sequence) {
         startSequence = sequence;
         deliveredStream = sequence - 1;
-        initial = new long[0];
+        initial = null;
     }
 
-    /** Begins with these sequences, in rising order, then goes on behind {@code resumeAfter}. */
-    public void startWith(long[] sequences, long resumeAfter) {
-        startAt(sequences.length == 0 ? resumeAfter + 1 : sequences[0]);
-        initial = sequences.length == 0 ? sequences : withResume(sequences, resumeAfter);
+    /** Begins with these sequences, which nobody changes any more, then goes on behind {@code last}. */
+    public void startWith(LongTable sequences, long last) {
+        startAt(sequences.isEmpty() ? last + 1 : sequences.get(sequences.first(), 0));
+        initial = sequences.isEmpty() ? null : sequences;
+        resumeAfter = last;
     }
 
-    private static long[] withResume(long[] sequences, long resumeAfter) {
-        long[] all = Arrays.copyOf(sequences, sequences.length + 1);
-        all[sequences.length] = resumeAfter;
-        return all;
+    /** How long a delivery may stay unanswered, nanoseconds; {@code deliveries} counts from 1. */
+    public long ackWait(int deliveries) {
+        List<Long> backoff = config.backoff();
+        long wait = backoff.isEmpty() ? config.ackWait() : backoff.get(Math.min(deliveries, backoff.size()) - 1);
+        return Math.min(wait, GoTime.LONGEST_WAIT);
+    }
+
+    /** Whether a message that was delivered so often is not delivered again. */
+    public boolean exhausts(int deliveries) {
+        return config.maxDeliver() > 0 && deliveries >= config.maxDeliver();
     }
 
     /** Forgets deliveries and begins again at {@code sequence} with consumer sequence 1. */
     public void reset(long sequence) {
         pending.clear();
-        exhausted.clear();
+        exhausted = null;
         deliveredConsumer = 0;
         deliveredAt = 0;
         ackedAt = 0;
@@ -110,7 +144,7 @@ public final class ConsumerState {
     public long deliver(long streamSequence, long now, long deadline) {
         deliveredConsumer++;
         if (config.ackPolicy() != AckPolicy.NONE) {
-            pending.add(streamSequence, deliveredConsumer, deliveredStream, deadline);
+            pending.add(streamSequence, deliveredConsumer, deliveredStream, 1, deadline);
         }
         deliveredStream = streamSequence;
         deliveredAt = now;
@@ -119,33 +153,28 @@ public final class ConsumerState {
 
     /** Notes another delivery of a pending message; answers the consumer sequence. */
     public long redeliver(long streamSequence, long now, long deadline) {
-        PendingSet.Entry entry = pending.get(streamSequence);
-        if (entry == null) {
+        int before = pending.redeliver(streamSequence, deadline);
+        if (before == 0) {
             return deliveredConsumer;
         }
         deliveredConsumer++;
-        if (entry.deliveries() == 1) {
+        if (before == 1) {
             redelivered++;
         }
-        entry.delivered(deadline);
         deliveredAt = now;
         return deliveredConsumer;
     }
 
     /** Acknowledges one message; answers whether it was waiting for it. */
     public boolean ack(long streamSequence, long now) {
-        PendingSet.Entry entry = pending.remove(streamSequence);
-        if (entry == null) {
-            if (exhausted.remove(streamSequence)) {
-                ackedAt = now;
-                return true;
-            }
+        int deliveries = pending.remove(streamSequence);
+        if (deliveries == 0 && !removeExhausted(streamSequence)) {
             return false;
         }
-        if (entry.deliveries() > 1) {
+        if (deliveries > 1) {
             redelivered--;
         }
-        if (pending.isEmpty()) {
+        if (deliveries != 0 && pending.isEmpty()) {
             heldConsumer = -1;
         }
         ackedAt = now;
@@ -160,84 +189,68 @@ public final class ConsumerState {
             ack(e.streamSequence(), now);
             acked.accept(e.streamSequence());
         }
-        for (long sequence : exhaustedUpTo(streamSequence)) {
-            exhausted.remove(sequence);
+        while (exhausted != null && exhausted.get(exhausted.first(), 0) <= streamSequence) {
+            long sequence = exhausted.get(exhausted.first(), 0);
+            removeExhausted(sequence);
             acked.accept(sequence);
         }
     }
 
-    private long[] exhaustedUpTo(long streamSequence) {
-        if (exhausted.isEmpty()) {
-            return new long[0];
+    private void addExhausted(long streamSequence) {
+        if (exhausted == null) {
+            exhausted = LongTable.ofWidth(1);
         }
-        return exhausted.stream()
-                .mapToLong(Long::longValue)
-                .filter(s -> s <= streamSequence)
-                .sorted()
-                .toArray();
+        exhausted.add(streamSequence);
+    }
+
+    private boolean removeExhausted(long streamSequence) {
+        if (exhausted == null || !exhausted.removeKey(streamSequence)) {
+            return false;
+        }
+        if (exhausted.isEmpty()) {
+            exhausted = null;
+        }
+        return true;
     }
 
     /** Gives up on a message that was delivered as often as allowed: it stays in the stream, unacknowledged. */
     public void exhaust(long streamSequence) {
-        long floorConsumer = ackFloorConsumer();
-        long floorStream = ackFloorStream();
-        boolean oldest = pending.first() != null && pending.first().streamSequence() == streamSequence;
-        PendingSet.Entry entry = pending.remove(streamSequence);
-        if (entry != null) {
-            if (oldest) {
-                heldConsumer = floorConsumer;
-                heldStream = floorStream;
-            }
-            if (entry.deliveries() > 1) {
-                redelivered--;
-            }
-            exhausted.add(streamSequence);
+        if (!pending.contains(streamSequence)) {
+            return;
         }
+        if (pending.first().streamSequence() == streamSequence) {
+            long floorConsumer = ackFloorConsumer();
+            heldStream = ackFloorStream();
+            heldConsumer = floorConsumer;
+        }
+        if (pending.remove(streamSequence) > 1) {
+            redelivered--;
+        }
+        addExhausted(streamSequence);
     }
 
     /** Puts off the next delivery of a pending message. */
     public void defer(long streamSequence, long deadline) {
-        PendingSet.Entry entry = pending.get(streamSequence);
-        if (entry != null) {
-            entry.deadline(deadline);
-        }
+        pending.defer(streamSequence, deadline);
     }
 
     /** Whether the message at this sequence, which the filter matches, has yet to be acknowledged by this consumer. */
     public boolean needs(long streamSequence) {
         if (streamSequence <= deliveredStream) {
-            return pending.get(streamSequence) != null || exhausted.contains(streamSequence);
+            return pending.contains(streamSequence) || (exhausted != null && exhausted.contains(streamSequence));
         }
-        return initial.length == 0
-                || streamSequence > initial[initial.length - 1]
-                || Arrays.binarySearch(initial, 0, initial.length - 1, streamSequence) >= 0;
+        return initial == null || streamSequence > resumeAfter || initial.contains(streamSequence);
     }
 
-    /** Whether what comes next is one of the initial sequences of last_per_subject. */
-    public boolean inInitial() {
-        return initial.length > 1 && deliveredStream < initial[initial.length - 2];
-    }
-
-    /** The next of the initial sequences. */
-    public long nextInitial() {
-        int at = Arrays.binarySearch(initial, 0, initial.length - 1, deliveredStream + 1);
-        return initial[at >= 0 ? at : -at - 1];
-    }
-
-    /** How many initial sequences are left whose messages the stream still holds. */
-    public long initialLeft(LongPredicate held) {
-        if (!inInitial()) {
-            return 0;
-        }
-        int at = Arrays.binarySearch(initial, 0, initial.length - 1, deliveredStream + 1);
-        return Arrays.stream(initial, at >= 0 ? at : -at - 1, initial.length - 1)
-                .filter(held)
-                .count();
+    /** The first of the initial sequences of last_per_subject behind a sequence, 0 when there is none. */
+    public long initialAfter(long streamSequence) {
+        int at = initial == null ? NONE : initial.ceiling(streamSequence + 1);
+        return at == NONE ? 0 : initial.get(at, 0);
     }
 
     /** Where the search for new messages begins, once the initial ones are done. */
     public long nextSequence() {
-        return initial.length == 0 ? deliveredStream + 1 : Math.max(deliveredStream, initial[initial.length - 1]) + 1;
+        return initial == null ? deliveredStream + 1 : Math.max(deliveredStream, resumeAfter) + 1;
     }
 
     /** Moves on without delivering: everything up to this sequence is out of reach for good. */
@@ -324,38 +337,50 @@ public final class ConsumerState {
         return redelivered;
     }
 
+    /** Estimated heap of the consumer. */
+    public long memoryBytes() {
+        return FIXED_BYTES + configBytes + progressBytes() + (initial == null ? 0 : initial.memoryBytes());
+    }
+
+    /** The part of that which a copy does not go on sharing. */
+    public long progressBytes() {
+        return pending.memoryBytes() + (exhausted == null ? 0 : exhausted.memoryBytes());
+    }
+
+    /** Estimated heap of a new consumer. */
+    public static long memoryBytes(String name, ConsumerConfig config) {
+        return FIXED_BYTES + CompactConfig.memoryBytes(name, config);
+    }
+
     /** How far it has come, for a backup. */
     public ConsumerProgress progress() {
         List<ConsumerProgress.Pending> waiting = new ArrayList<>(pending.size());
         for (PendingSet.Entry e = pending.first(); e != null; e = e.next()) {
-            long at = Math.max(0, e.deadline() - StreamMachine.consumerWait(this, e.deliveries()));
+            long at = Math.max(0, e.deadline() - ackWait(e.deliveries()));
             waiting.add(new ConsumerProgress.Pending(e.streamSequence(), e.consumerSequence(), e.deliveries(), at));
         }
+        List<Long> givenUp = new ArrayList<>();
+        forEach(exhausted, givenUp::add);
+        List<Long> first = new ArrayList<>();
+        forEachInitial(first::add);
         return new ConsumerProgress(
-                deliveredConsumer,
-                deliveredStream,
-                ackFloorConsumer(),
-                ackFloorStream(),
-                waiting,
-                Arrays.stream(exhaustedUpTo(Long.MAX_VALUE)).boxed().toList(),
-                Arrays.stream(initial).boxed().toList());
+                deliveredConsumer, deliveredStream, ackFloorConsumer(), ackFloorStream(), waiting, givenUp, first);
     }
 
     /** Goes on where a backup was taken. */
     public void take(ConsumerProgress from) {
         pending.clear();
-        exhausted.clear();
+        exhausted = null;
         startAt((from.deliveredConsumer() == 0 ? from.deliveredStream() : from.floorStream()) + 1);
         deliveredConsumer = from.deliveredConsumer();
         deliveredStream = from.deliveredStream();
-        initial = from.initial().stream().mapToLong(Long::longValue).toArray();
-        exhausted.addAll(from.exhausted());
+        from.initial().forEach(this::takeInitial);
+        from.exhausted().forEach(this::addExhausted);
         redelivered = 0;
         for (ConsumerProgress.Pending p : from.pending()) {
             long previous = pending.isEmpty() ? from.floorStream() : p.sequence() - 1;
-            PendingSet.Entry entry = pending.add(p.sequence(), p.consumerSequence(), previous, p.deliveredAt());
-            entry.deliveries(p.deliveries());
-            entry.deadline(p.deliveredAt() + StreamMachine.consumerWait(this, p.deliveries()));
+            long deadline = p.deliveredAt() + ackWait(p.deliveries());
+            pending.add(p.sequence(), p.consumerSequence(), previous, p.deliveries(), deadline);
             redelivered += p.deliveries() > 1 ? 1 : 0;
         }
         heldConsumer = -1;
@@ -366,39 +391,56 @@ public final class ConsumerState {
         }
     }
 
-    /** An independent copy. */
-    public ConsumerState copy() {
-        ByteWriter out = new ByteWriter(128);
-        encodeProgress(out);
-        ConsumerState copy = new ConsumerState(this);
-        copy.decodeProgress(new ByteReader(out.array(), 0, out.length()));
-        return copy;
+    /** Checkpoints and backups list the initial sequences followed by {@link #resumeAfter}. */
+    private void forEachInitial(LongConsumer visitor) {
+        if (initial != null) {
+            forEach(initial, visitor);
+            visitor.accept(resumeAfter);
+        }
     }
 
-    public void encode(ByteWriter out) {
+    /** Takes the next number of such a list. */
+    private void takeInitial(long sequence) {
+        if (initial == null) {
+            initial = LongTable.ofWidth(1);
+        } else {
+            initial.add(resumeAfter);
+        }
+        resumeAfter = sequence;
+    }
+
+    private static void forEach(LongTable table, LongConsumer visitor) {
+        for (int at = table == null ? NONE : table.first(); at != NONE; at = table.next(at)) {
+            visitor.accept(table.get(at, 0));
+        }
+    }
+
+    /** An independent copy. It shares the pages of the tables until they change. */
+    public ConsumerState copy() {
+        return new ConsumerState(this);
+    }
+
+    void encode(ByteWriter out) {
         out.varint(id).text(name).varint(created).block(JetStreamJson.write(config));
         encodeProgress(out);
     }
 
-    public void encodeProgress(ByteWriter out) {
+    void encodeProgress(ByteWriter out) {
         out.varint(startSequence).varint(deliveredConsumer).varint(deliveredStream);
         out.varint(deliveredAt).varint(ackedAt).varint(redelivered).varint(epoch);
         out.varint(heldConsumer + 1).varint(heldStream);
-        out.varint(initial.length);
-        long previous = 0;
-        for (long sequence : initial) {
-            out.varint(sequence - previous);
-            previous = sequence;
-        }
-        long[] given = exhaustedUpTo(Long.MAX_VALUE);
-        out.varint(given.length);
-        for (long sequence : given) {
-            out.varint(sequence);
-        }
+        out.varint(initial == null ? 0 : initial.size() + 1L);
+        long[] previous = {0};
+        forEachInitial(sequence -> {
+            out.varint(sequence - previous[0]);
+            previous[0] = sequence;
+        });
+        out.varint(exhausted == null ? 0 : exhausted.size());
+        forEach(exhausted, out::varint);
         pending.encode(out);
     }
 
-    public static ConsumerState decode(ByteReader in) {
+    static ConsumerState decode(ByteReader in) {
         int id = (int) in.varint();
         String name = in.text();
         long created = in.varint();
@@ -418,15 +460,13 @@ public final class ConsumerState {
         epoch = in.varint();
         heldConsumer = in.varint() - 1;
         heldStream = in.varint();
-        initial = new long[(int) in.varint()];
-        long previous = 0;
-        for (int i = 0; i < initial.length; i++) {
-            previous += in.varint();
-            initial[i] = previous;
+        long sequence = 0;
+        for (long left = in.varint(); left > 0; left--) {
+            sequence += in.varint();
+            takeInitial(sequence);
         }
-        long given = in.varint();
-        for (long i = 0; i < given; i++) {
-            exhausted.add(in.varint());
+        for (long left = in.varint(); left > 0; left--) {
+            addExhausted(in.varint());
         }
         pending.decode(in);
     }

@@ -2,52 +2,148 @@ package io.penstock.jetstream.state.index;
 
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * Message ids seen within a window of time, with the sequence each was stored at. Ids outlive their messages: purging
  * does not make an id new.
+ *
+ * <p>Ids are numbered in the order of their arrival. Expiry only moves {@link #head}; each call then frees a few expired
+ * ids, so that none pays for a burst.
  */
 public final class DedupeWindow {
-    private record Seen(String id, long sequence, long at) {}
+    private static final int CHUNK_IDS = 256;
+    private static final int FREED_PER_CALL = 8;
 
-    private final Map<String, Seen> byId = new HashMap<>();
-    private final ArrayDeque<Seen> byAge = new ArrayDeque<>();
+    /** Many small maps, because one large map would hold the loop while it grows. */
+    private static final int SHARDS = 61;
+
+    /** Heap of an id beside its characters: entry, string, map node and slots. */
+    private static final int ID_BYTES = 120;
+
+    private static final int FIXED_BYTES = 4096;
+
+    private record Seen(String id, long sequence, long at, long number) {}
+
+    /** Slots are written once, so a checkpoint may read them on another thread. */
+    private static final class Chunk {
+        private final Seen[] ids = new Seen[CHUNK_IDS];
+        private long latest = Long.MIN_VALUE;
+    }
+
+    private List<Map<String, Seen>> shards = List.of();
+    private List<Chunk> chunks = List.of();
+
+    /** Numbers of the first id in {@link #chunks}, the first not freed, the first not expired, and the next to come. */
+    private long base;
+
+    private long freed;
+    private long head;
+    private long tail;
+
+    private long idBytes;
 
     /** The sequence this id was stored at within the window, 0 when it is new. */
     public long find(String id, long now, long window) {
-        forget(now, window);
-        Seen seen = byId.get(id);
-        return seen == null ? 0 : seen.sequence;
+        expire(now, window);
+        Seen seen = head == tail ? null : shard(id).get(id);
+        return seen == null || seen.number < head ? 0 : seen.sequence;
     }
 
     public void add(String id, long sequence, long now) {
-        Seen seen = new Seen(id, sequence, now);
-        byId.put(id, seen);
-        byAge.add(seen);
+        if (shards.isEmpty()) {
+            chunks = new ArrayList<>();
+            shards = new ArrayList<>(SHARDS);
+            for (int i = 0; i < SHARDS; i++) {
+                shards.add(new HashMap<>(2));
+            }
+        }
+        if (tail % CHUNK_IDS == 0) {
+            chunks.add(new Chunk());
+        }
+        Seen seen = new Seen(id, sequence, now, tail);
+        Chunk chunk = chunks.getLast();
+        chunk.ids[(int) (tail++ % CHUNK_IDS)] = seen;
+        chunk.latest = Math.max(chunk.latest, now);
+        shard(id).put(id, seen);
+        idBytes += ID_BYTES + id.length();
     }
 
-    private void forget(long now, long window) {
-        for (Seen oldest = byAge.peek(); oldest != null && now - oldest.at >= window; oldest = byAge.peek()) {
-            byAge.remove();
-            // An id that was stored again later has a younger entry.
-            byId.remove(oldest.id, oldest);
+    /** Forgets the ids that have left the window. */
+    public void expire(long now, long window) {
+        while (head < tail && now - seen(chunks, base, head).at >= window) {
+            boolean wholeChunk = now - chunks.get((int) ((head - base) / CHUNK_IDS)).latest >= window;
+            head = wholeChunk ? Math.min(tail, head - head % CHUNK_IDS + CHUNK_IDS) : head + 1;
+        }
+        if (head == tail && head - freed > FREED_PER_CALL) {
+            clear();
+        }
+        for (int i = 0; i < FREED_PER_CALL && freed < head; i++) {
+            free(seen(chunks, base, freed++));
         }
     }
 
-    int size() {
-        return byId.size();
+    private void free(Seen seen) {
+        // An id that was stored again later has a younger entry.
+        shard(seen.id).remove(seen.id, seen);
+        idBytes -= ID_BYTES + seen.id.length();
+        if (freed - base == CHUNK_IDS) {
+            chunks.removeFirst();
+            base = freed;
+        }
     }
 
-    public void encode(ByteWriter out) {
-        out.varint(byAge.size());
-        long at = 0;
-        for (Seen seen : byAge) {
-            out.text(seen.id).varint(seen.sequence).varint(seen.at - at);
-            at = seen.at;
-        }
+    private void clear() {
+        shards = List.of();
+        chunks = List.of();
+        base = 0;
+        freed = 0;
+        head = 0;
+        tail = 0;
+        idBytes = 0;
+    }
+
+    private Map<String, Seen> shard(String id) {
+        return shards.get(Math.floorMod(id.hashCode(), SHARDS));
+    }
+
+    private static Seen seen(List<Chunk> chunks, long base, long number) {
+        return chunks.get((int) ((number - base) / CHUNK_IDS)).ids[(int) (number % CHUNK_IDS)];
+    }
+
+    /** How many ids take memory, expired ones included. */
+    public long held() {
+        return tail - freed;
+    }
+
+    /** When the last id was added; there must be one. */
+    public long lastAdded() {
+        return chunks.getLast().latest;
+    }
+
+    public long memoryBytes() {
+        return shards.isEmpty() ? 0 : FIXED_BYTES + idBytes;
+    }
+
+    /** The present ids, to be encoded later by any thread. */
+    public Consumer<ByteWriter> freeze() {
+        List<Chunk> frozen = List.copyOf(chunks);
+        long first = base;
+        long from = head;
+        long to = tail;
+        return out -> {
+            out.varint(to - from);
+            long at = 0;
+            for (long number = from; number < to; number++) {
+                Seen seen = seen(frozen, first, number);
+                out.text(seen.id).varint(seen.sequence).varint(seen.at - at);
+                at = seen.at;
+            }
+        };
     }
 
     public void decode(ByteReader in) {

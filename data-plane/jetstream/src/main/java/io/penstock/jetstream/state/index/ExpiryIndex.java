@@ -1,29 +1,21 @@
 package io.penstock.jetstream.state.index;
 
+import static io.penstock.jetstream.state.index.LongTable.NONE;
+
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.PriorityQueue;
-import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import org.agrona.collections.LongHashSet;
 
 /** Messages that carry a lifetime of their own, by the time they end; and those that never end. */
 public final class ExpiryIndex {
-    private record Due(long at, long sequence) implements Comparable<Due> {
-        @Override
-        public int compareTo(Due other) {
-            return at != other.at ? Long.compare(at, other.at) : Long.compare(sequence, other.sequence);
-        }
-    }
+    /** Pairs of end and sequence. */
+    private final LongTable due = LongTable.ofPairs();
 
-    private final PriorityQueue<Due> due = new PriorityQueue<>();
-    private final LongHashSet endless = new LongHashSet();
+    private final LongTable endless = LongTable.ofWidth(1);
 
     public void add(long sequence, long at) {
-        due.add(new Due(at, sequence));
+        due.add(at, sequence);
     }
 
     public void addEndless(long sequence) {
@@ -31,50 +23,59 @@ public final class ExpiryIndex {
     }
 
     public boolean isEndless(long sequence) {
-        return !endless.isEmpty() && endless.contains(sequence);
+        return endless.contains(sequence);
     }
 
     public void removed(long sequence) {
-        if (!endless.isEmpty()) {
-            endless.remove(sequence);
-        }
+        endless.removeKey(sequence);
     }
 
     /** The earliest end, {@link Long#MAX_VALUE} when there is none. */
     public long next() {
-        Due first = due.peek();
-        return first == null ? Long.MAX_VALUE : first.at;
+        return due.isEmpty() ? Long.MAX_VALUE : due.get(due.first(), 0);
     }
 
     /** Takes out a sequence whose end has come, 0 when none has. */
     public long poll(long now) {
-        Due first = due.peek();
-        if (first == null || first.at > now) {
+        if (due.isEmpty() || next() > now) {
             return 0;
         }
-        due.remove();
-        return first.sequence;
+        long sequence = due.get(due.first(), 1);
+        due.remove(due.first());
+        return sequence;
     }
 
     /** Visits the sequences that {@link #poll} would take out first, and leaves them in. */
     public void peek(long now, int most, LongConsumer visitor) {
-        List<Due> taken = new ArrayList<>();
-        while (taken.size() < most && !due.isEmpty() && due.peek().at <= now) {
-            taken.add(due.remove());
+        int left = most;
+        for (int at = due.first(); at != NONE && left-- > 0 && due.get(at, 0) <= now; at = due.next(at)) {
+            visitor.accept(due.get(at, 1));
         }
-        due.addAll(taken);
-        taken.forEach(each -> visitor.accept(each.sequence));
     }
 
-    public void encode(ByteWriter out) {
-        Map<Long, Long> sorted = new TreeMap<>();
-        due.forEach(d -> sorted.put(d.sequence, d.at));
-        out.varint(sorted.size());
-        sorted.forEach((sequence, at) -> out.varint(sequence).varint(at));
-        long[] all = endless.stream().mapToLong(Long::longValue).sorted().toArray();
-        out.varint(all.length);
-        for (long sequence : all) {
-            out.varint(sequence);
+    public long memoryBytes() {
+        return due.memoryBytes() + endless.memoryBytes();
+    }
+
+    /** The present index, to be encoded later by any thread. */
+    public Consumer<ByteWriter> freeze() {
+        LongTable frozenDue = due.copy();
+        LongTable frozenEndless = endless.copy();
+        return out -> encode(frozenDue, frozenEndless, out);
+    }
+
+    private static void encode(LongTable due, LongTable endless, ByteWriter out) {
+        LongTable bySequence = LongTable.ofWidth(2);
+        for (int at = due.first(); at != NONE; at = due.next(at)) {
+            bySequence.set(bySequence.add(due.get(at, 1)), 1, due.get(at, 0));
+        }
+        out.varint(bySequence.size());
+        for (int at = bySequence.first(); at != NONE; at = bySequence.next(at)) {
+            out.varint(bySequence.get(at, 0)).varint(bySequence.get(at, 1));
+        }
+        out.varint(endless.size());
+        for (int at = endless.first(); at != NONE; at = endless.next(at)) {
+            out.varint(endless.get(at, 0));
         }
     }
 

@@ -4,13 +4,15 @@ import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.LostMessages;
 import java.util.ArrayDeque;
+import java.util.List;
+import java.util.function.Consumer;
 
 /** The messages that a stream lost to damage since it was last purged. Part of its replicated state. */
 public final class LostSequences {
     /** How many sequences are listed; count and bytes cover all. */
     static final int MOST_LISTED = 10_000;
 
-    private final ArrayDeque<Long> latest = new ArrayDeque<>();
+    private final ArrayDeque<Long> latest = new ArrayDeque<>(0);
     private long count;
     private long bytes;
 
@@ -38,12 +40,19 @@ public final class LostSequences {
         return count == 0 ? null : new LostMessages(latest.stream().sorted().toList(), bytes);
     }
 
-    /** Writes nothing when nothing is lost, so it must come last. */
-    public void encode(ByteWriter out) {
-        if (count > 0) {
-            out.varint(count).varint(bytes).varint(latest.size());
-            latest.forEach(out::varint);
-        }
+    /** The present list, to be encoded later by any thread. */
+    public Consumer<ByteWriter> freeze() {
+        List<Long> listed = List.copyOf(latest);
+        long frozenCount = count;
+        long frozenBytes = bytes;
+        return out -> {
+            out.varint(frozenCount).varint(frozenBytes).varint(listed.size());
+            listed.forEach(out::varint);
+        };
+    }
+
+    public long memoryBytes() {
+        return 24L * latest.size();
     }
 
     public void decode(ByteReader in) {

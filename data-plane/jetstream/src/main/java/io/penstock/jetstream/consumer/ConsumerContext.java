@@ -1,0 +1,60 @@
+package io.penstock.jetstream.consumer;
+
+import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.header.Headers;
+import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.ConsumerConfig;
+import io.penstock.protocol.jetstream.GoTime;
+import io.penstock.storage.StreamStore;
+import java.util.function.BooleanSupplier;
+
+/**
+ * What the consumers of one stream work with on its leader.
+ *
+ * @param held whether the stream is on its way to another group, so that nothing is delivered or acknowledged
+ */
+record ConsumerContext(ConsumerGroup shared, AccountContext account, StreamMachine machine, BooleanSupplier held) {
+    GroupContext group() {
+        return shared.context();
+    }
+
+    GroupLoop loop() {
+        return group().loop();
+    }
+
+    StreamStore store() {
+        return machine.store();
+    }
+
+    String streamName() {
+        return machine.config().name();
+    }
+
+    /** Charges the account for heap that only the leader holds; a negative amount gives it back. */
+    void charge(long bytes) {
+        account.shared().memory().charge(bytes);
+    }
+
+    /** Sends a message that has only a status and header lines. */
+    void status(String subject, String status, String lines) {
+        account.send(subject, null, Headers.status(status, lines), Headers.NONE);
+    }
+
+    /** Refuses a pull request for want of memory. Clients know this status as one after which they may ask again. */
+    void refusePull(String reply, ApiError reason) {
+        status(reply, "409 Exceeded MaxWaiting - " + reason.description(), "");
+    }
+
+    /** Nanoseconds until a paused consumer goes on, 0 when it is not paused. */
+    long pauseRemaining(ConsumerConfig config) {
+        if (config.pauseUntil() == null) {
+            return 0;
+        }
+        long until = GoTime.nanos(config.pauseUntil());
+        long now = loop().now();
+        return until <= now ? 0 : until - now;
+    }
+}

@@ -1,0 +1,145 @@
+package io.penstock.jetstream.consumer;
+
+import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.group.DeferredCleanup;
+import io.penstock.jetstream.state.ApplyResult;
+import io.penstock.jetstream.state.RecordType;
+import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.consumer.PendingSet;
+import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.jetstream.ConsumerConfig;
+
+/** Deletes the consumers of one stream that nobody used for their inactive threshold. Owned by the loop. */
+final class InactivityTimers {
+    /** No timer is set further ahead, so that sums of times cannot overflow. */
+    private static final long LONGEST_WAIT = 86_400_000_000_000L;
+
+    private static final int BYTES = 160;
+
+    private final class Countdown implements Registrations.Registration, Runnable {
+        private final String name;
+        private long lastUsed;
+        private GroupLoop.Timer timer;
+
+        /** Whether the timer waits for pending messages, and must be set again when one is acknowledged. */
+        private boolean waitsForAcks;
+
+        Countdown(String name) {
+            this.name = name;
+            this.lastUsed = context.loop().steady();
+        }
+
+        @Override
+        public String name() {
+            return name;
+        }
+
+        @Override
+        public void close() {
+            timer.cancel();
+        }
+
+        @Override
+        public void run() {
+            check(this);
+        }
+    }
+
+    private final ConsumerContext context;
+    private final ActiveConsumers active;
+    private final Registrations<Countdown> countdowns;
+
+    InactivityTimers(ConsumerContext context, ActiveConsumers active) {
+        this.context = context;
+        this.active = active;
+        this.countdowns = new Registrations<>(context, BYTES);
+    }
+
+    /** Begins to count anew. No timer runs while the account is suspended. */
+    void restart(ConsumerState consumer) {
+        countdowns.remove(consumer.name());
+        long threshold = consumer.config().inactiveThreshold();
+        if (threshold > 0 && !context.account().suspended()) {
+            Countdown countdown = new Countdown(consumer.name());
+            schedule(countdown, threshold);
+            countdowns.add(countdown);
+        }
+    }
+
+    /** A request or an acknowledgement came. */
+    void used(ConsumerLeader leader) {
+        if (leader.config().inactiveThreshold() > 0) {
+            Countdown countdown = countdowns.get(leader.name());
+            if (countdown != null && countdown.waitsForAcks) {
+                restart(leader.live());
+            }
+        }
+    }
+
+    /** Keeps the time of the last use of a consumer that loses its leader. */
+    void becomesIdle(ConsumerLeader leader) {
+        Countdown countdown = countdowns.get(leader.name());
+        if (countdown != null) {
+            countdown.lastUsed =
+                    Math.max(countdown.lastUsed, leader.usedUntil(context.loop().steady()));
+        }
+    }
+
+    void remove(String name) {
+        countdowns.remove(name);
+    }
+
+    void clear() {
+        countdowns.clear();
+    }
+
+    private void schedule(Countdown countdown, long nanos) {
+        countdown.timer = context.loop().schedule(Math.min(nanos, LONGEST_WAIT), countdown);
+    }
+
+    private void check(Countdown countdown) {
+        if (!countdowns.isCurrent(countdown)) {
+            return;
+        }
+        long now = context.loop().steady();
+        ConsumerConfig config = context.machine().consumer(countdown.name).config();
+        ConsumerLeader leader = active.get(countdown.name);
+        long used = leader == null ? countdown.lastUsed : Math.max(countdown.lastUsed, leader.usedUntil(now));
+        long left = config.inactiveThreshold() - (now - used);
+        countdown.waitsForAcks =
+                left <= 0 && leader != null && config.deliverSubject().isEmpty();
+        if (countdown.waitsForAcks) {
+            left = leftForAcks(leader.live().pending(), now, config.inactiveThreshold());
+        }
+        if (left > 0) {
+            schedule(countdown, left);
+        } else {
+            countdown.waitsForAcks = false;
+            delete(countdown);
+        }
+    }
+
+    /**
+     * A worker that pulls is silent while it works, so the threshold counts from the last deadline of a pending message.
+     * Deadlines include backoff, progress reports and delayed naks. The first that gives time ends the search.
+     */
+    private static long leftForAcks(PendingSet pending, long now, long threshold) {
+        long[] left = {0};
+        pending.scan(0, Integer.MAX_VALUE, (_, _, deadline, _) -> {
+            left[0] = Math.max(left[0], Math.min(deadline - now, LONGEST_WAIT) + threshold);
+            return left[0] < threshold;
+        });
+        return left[0];
+    }
+
+    private void delete(Countdown countdown) {
+        byte[] body = new ByteWriter(32).text(countdown.name).toBytes();
+        DeferredCleanup.propose(context.group(), context.machine(), RecordType.CONSUMER_DELETE, body, result -> {
+            if (result == ApplyResult.Status.DONE) {
+                context.account().advisories().consumer("DELETED", context.streamName(), countdown.name, "delete");
+            } else if (countdowns.isCurrent(countdown)) {
+                restart(context.machine().consumer(countdown.name));
+            }
+        });
+    }
+}

@@ -1,0 +1,337 @@
+package io.penstock.jetstream.consumer;
+
+import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.state.StreamEvents;
+import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.consumer.ConsumerTable;
+import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.AckPolicy;
+import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.ConsumerConfig;
+import io.penstock.protocol.jetstream.ReplayPolicy;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * The consumers of one stream on its leader. A consumer has a {@link ConsumerLeader} only while it is active: from a pull
+ * request, an acknowledgement or a subscriber until the log's state says all about it again. An idle consumer holds nothing
+ * here but the timer of its inactive threshold, if it has one, and a push consumer the watch for a subscriber. Owned by
+ * the loop.
+ */
+public final class LedConsumers implements StreamEvents {
+    /** So many consumers of a stream may be active though the account is out of memory: it must be able to drain it. */
+    private static final int ACTIVE_WITHOUT_MEMORY = 4;
+
+    private static final int VISITED_PER_SLICE = 128;
+
+    private final ConsumerContext context;
+    private final StreamMachine machine;
+    private final ActiveConsumers active = new ActiveConsumers();
+    private final InactivityTimers inactivity;
+    private final ReceiverWatches watches;
+    private final AckInterest acks;
+
+    private boolean serving;
+
+    /** Counts the passes over all consumers; a pass ends when a later one has begun. */
+    private int passes;
+
+    /** @param held whether the stream is on its way to another group, so that nothing is delivered or acknowledged */
+    public LedConsumers(ConsumerGroup group, AccountContext account, StreamMachine machine, BooleanSupplier held) {
+        this.context = new ConsumerContext(group, account, machine, held);
+        this.machine = machine;
+        this.inactivity = new InactivityTimers(context, active);
+        this.watches = new ReceiverWatches(context, name -> activate(machine.consumer(name)));
+        this.acks = new AckInterest(context, new Acks());
+    }
+
+    // --- life -----------------------------------------------------------------------------------------------------
+
+    public void start() {
+        serving = true;
+        subscribe();
+        active.forEach(leader -> leader.start(this::release));
+        adoptAll();
+    }
+
+    /**
+     * Active consumers keep their state for another {@link #start}.
+     *
+     * @param reason what waiting pull requests are told
+     */
+    public void stop(String reason) {
+        serving = false;
+        passes++;
+        subscribe();
+        active.forEach(leader -> leader.stop(reason));
+        inactivity.clear();
+        watches.clear();
+    }
+
+    /** Sets the timers again: the stream rests no more, or a suspension of the account began or ended. */
+    public void resume() {
+        if (serving) {
+            active.forEach(ConsumerLeader::resume);
+            inactivity.clear();
+            adoptAll();
+        }
+    }
+
+    /** Goes back to what the log has: what ran ahead of it did not get there. */
+    public void resync() {
+        active.forEach(leader -> {
+            ConsumerState committed = machine.consumer(leader.name());
+            if (machine.tracks(committed)) {
+                leader.resync(committed);
+            }
+        });
+    }
+
+    /** Puts all progress into the log now. */
+    public void logProgress() {
+        active.forEach(ConsumerLeader::logProgress);
+    }
+
+    private void subscribe() {
+        acks.subscribe(serving && machine.consumerTable().anyAcknowledged());
+    }
+
+    /** Looks at every consumer, a slice in each turn. One that is used before its turn becomes active at once. */
+    private void adoptAll() {
+        int pass = ++passes;
+        visitAll(() -> pass == passes, this::adopt);
+    }
+
+    /** Tells the name of each consumer, a slice in each turn, for as long as the stream is served here. */
+    public void announce(Consumer<String> announcement) {
+        visitAll(() -> serving, consumer -> announcement.accept(consumer.name()));
+    }
+
+    private void visitAll(BooleanSupplier wanted, Consumer<ConsumerState> visitor) {
+        String[] after = {""};
+        BooleanSupplier step = () -> {
+            if (!wanted.getAsBoolean()) {
+                return false;
+            }
+            List<ConsumerState> page = machine.consumerTable().after(after[0], VISITED_PER_SLICE);
+            for (ConsumerState consumer : page) {
+                after[0] = consumer.name();
+                if (!machine.isStarting(consumer.name())) {
+                    visitor.accept(consumer);
+                }
+            }
+            return page.size() == VISITED_PER_SLICE;
+        };
+        if (step.getAsBoolean()) {
+            context.account().inSlices(step);
+        }
+    }
+
+    /** Gives a consumer what its state and configuration call for. */
+    private void adopt(ConsumerState consumer) {
+        inactivity.restart(consumer);
+        if (active.get(consumer.name()) != null) {
+            return;
+        }
+        ConsumerConfig config = consumer.config();
+        String subject = config.deliverSubject();
+        if (!consumer.pending().isEmpty()
+                || context.pauseRemaining(config) > 0
+                || config.replayPolicy() == ReplayPolicy.ORIGINAL
+                || (!subject.isEmpty() && context.account().hasInterest(Subjects.fromUtf8(subject)))) {
+            activate(consumer);
+        } else {
+            watches.add(consumer);
+        }
+    }
+
+    private ConsumerLeader activate(ConsumerState consumer) {
+        return activate(new ConsumerLeader(context, consumer));
+    }
+
+    private ConsumerLeader activate(ConsumerLeader leader) {
+        watches.remove(leader.name());
+        active.add(leader);
+        leader.start(this::release);
+        return leader;
+    }
+
+    private void release(ConsumerLeader leader) {
+        inactivity.becomesIdle(leader);
+        active.remove(leader.name());
+        leader.stop("Leadership Change");
+        watches.add(machine.consumer(leader.name()));
+    }
+
+    // --- the stream tells -----------------------------------------------------------------------------------------
+
+    @Override
+    public boolean wantsSubject(long sequence) {
+        return active.wantsSubject(sequence);
+    }
+
+    @Override
+    public void stored(long sequence, String subject) {
+        active.stored(sequence, subject);
+    }
+
+    @Override
+    public void removed(long sequence, String subject) {
+        active.removed(sequence, subject);
+    }
+
+    @Override
+    public void purged() {
+        active.forEach(ConsumerLeader::purged);
+    }
+
+    @Override
+    public void consumerAdded(ConsumerState state) {
+        if (serving) {
+            subscribe();
+            adopt(state);
+        }
+    }
+
+    @Override
+    public void consumerChanged(ConsumerState state, ConsumerConfig before) {
+        ConsumerLeader leader = active.get(state.name());
+        if (leader != null) {
+            leader.reconfigured(state.config());
+            active.reconfigured(leader);
+        }
+        if (serving) {
+            adopt(state);
+        }
+    }
+
+    @Override
+    public void consumerReset(ConsumerState state) {
+        ConsumerLeader leader = active.get(state.name());
+        if (leader != null) {
+            leader.reset(state);
+        }
+    }
+
+    @Override
+    public void consumerRemoved(ConsumerState state) {
+        ConsumerLeader leader = active.remove(state.name());
+        if (leader != null) {
+            leader.stop("Consumer Deleted");
+        }
+        inactivity.remove(state.name());
+        watches.remove(state.name());
+        subscribe();
+    }
+
+    // --- clients ask ----------------------------------------------------------------------------------------------
+
+    /** The log's state of a consumer; null when there is none, or its start is not known yet. */
+    private ConsumerState committed(String name) {
+        return machine.isStarting(name) ? null : machine.consumer(name);
+    }
+
+    /** The consumer of this name to be read within this turn, or null. It does not become active. */
+    public ConsumerLeader get(String name) {
+        ConsumerLeader leader = active.get(name);
+        ConsumerState committed = leader == null ? committed(name) : null;
+        return committed == null ? leader : new ConsumerLeader(context, committed);
+    }
+
+    /** What {@link #get} answers for each name in order, looked up one by one, so that it may be read over several turns. */
+    public Stream<ConsumerLeader> all() {
+        ConsumerTable table = machine.consumerTable();
+        return Stream.iterate(
+                        table.after("", 1),
+                        next -> !next.isEmpty(),
+                        last -> table.after(last.getFirst().name(), 1))
+                .map(next -> get(next.getFirst().name()))
+                .filter(Objects::nonNull);
+    }
+
+    /**
+     * Works towards what {@link #get} answers with its undelivered messages counted. A count that takes several turns makes
+     * the consumer active.
+     *
+     * @param name of a consumer that exists
+     * @return null when the allowance did not suffice
+     */
+    public ConsumerLeader counted(String name, Allowance allowance) {
+        if (machine.isStarting(name)) {
+            if (!machine.work()) {
+                machine.finishWork();
+            }
+            allowance.spend(Allowance.TURN);
+            return null;
+        }
+        ConsumerLeader leader = get(name);
+        if (leader.count(allowance)) {
+            return leader;
+        }
+        if (active.get(name) != null) {
+            return null;
+        }
+        if (serving) {
+            activate(leader);
+            return null;
+        }
+        return leader;
+    }
+
+    /** Takes a pull request for a consumer that {@link #get} finds. */
+    public void pull(String name, String reply, byte[] body) {
+        if (!serving) {
+            return;
+        }
+        ConsumerLeader leader = active.get(name);
+        if (leader == null) {
+            boolean few = active.size() < ACTIVE_WITHOUT_MEMORY;
+            ApiError refusal = few ? null : context.account().memoryRefusal(ConsumerLeader.FIXED_BYTES);
+            if (refusal != null) {
+                context.refusePull(reply, refusal);
+                return;
+            }
+            leader = activate(machine.consumer(name));
+        }
+        leader.pull(reply, body);
+        inactivity.used(leader);
+    }
+
+    /** The configuration of a consumer that {@link #get} finds, or null. */
+    public ConsumerConfig config(String name) {
+        ConsumerLeader leader = active.get(name);
+        ConsumerState state = leader == null ? committed(name) : leader.live();
+        return state == null ? null : state.config();
+    }
+
+    /** How many consumers have a leader now. */
+    public int active() {
+        return active.size();
+    }
+
+    private final class Acks implements AckInterest.Receiver {
+        @Override
+        public boolean takes(String consumer) {
+            if (!serving) {
+                // It was on its way when the stream stopped here. The next leader may well have the consumer.
+                return true;
+            }
+            ConsumerConfig config = config(consumer);
+            return config != null && config.ackPolicy() != AckPolicy.NONE;
+        }
+
+        @Override
+        public void acknowledge(String consumer, AckSubject ack, String reply, byte[] body) {
+            if (serving && !context.held().getAsBoolean()) {
+                ConsumerLeader leader = active.get(consumer);
+                leader = leader == null ? activate(machine.consumer(consumer)) : leader;
+                leader.acknowledge(ack, reply, body);
+                inactivity.used(leader);
+            }
+        }
+    }
+}

@@ -1,0 +1,84 @@
+package io.penstock.jetstream.consumer;
+
+import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.protocol.SubjectFilter;
+import io.penstock.storage.StoredMessage;
+import io.penstock.storage.StreamStore;
+
+/** Finds and reads the messages of one consumer without holding the loop. Owned by the loop. */
+final class MessageCursor {
+    /** How far ahead a match is looked for before a search in slices begins. */
+    private static final int NEARBY = 64;
+
+    private final ConsumerContext context;
+    private final ProgressWriter progress;
+    private final Runnable wake;
+
+    /** No message that is yet to be delivered lies below this sequence. */
+    private long searched;
+
+    private boolean reading;
+
+    /** The message that the pool read last. */
+    private long read;
+
+    /** @param wake is run when a read has ended */
+    MessageCursor(ConsumerContext context, ProgressWriter progress, Runnable wake) {
+        this.context = context;
+        this.progress = progress;
+        this.wake = wake;
+    }
+
+    /** The filter or the position changed. */
+    void forget() {
+        searched = 0;
+    }
+
+    /** The sequence of the next new message; 0 when there is none or the allowance is used up. */
+    long next(Allowance allowance) {
+        ConsumerState live = progress.live();
+        StreamStore store = context.store();
+        for (long initial = live.initialAfter(live.deliveredStream());
+                initial > 0;
+                initial = live.initialAfter(initial)) {
+            if (!allowance.remains()) {
+                return 0;
+            }
+            if (store.nextSequence(SubjectFilter.ALL, initial, initial) != 0) {
+                return initial;
+            }
+            progress.skipTo(initial);
+            allowance.spend(1);
+        }
+        searched = Math.max(searched, live.nextSequence());
+        long found = store.nextSequence(live.filter(), searched, searched + NEARBY);
+        long last = found == 0 ? store.state().lastSequence() : found;
+        while (found == 0 && searched <= last && allowance.remains()) {
+            long to = Math.min(last, Scans.sliceEnd(store, live.filter(), searched, allowance));
+            found = store.nextSequence(live.filter(), searched, to);
+            searched = to + 1;
+        }
+        searched = found == 0 ? searched : found;
+        return found;
+    }
+
+    /** Whether the pool is reading for this consumer. */
+    boolean reading() {
+        return reading;
+    }
+
+    /** A message that is held; null when it has to come from the disk first. */
+    StoredMessage load(long sequence) {
+        Runnable prefetch = sequence == read ? null : context.store().prefetch(sequence);
+        if (prefetch == null) {
+            return context.store().load(sequence);
+        }
+        reading = true;
+        context.shared().coldReads().read(context.account().name(), prefetch, () -> {
+            reading = false;
+            read = sequence;
+            wake.run();
+        });
+        return null;
+    }
+}

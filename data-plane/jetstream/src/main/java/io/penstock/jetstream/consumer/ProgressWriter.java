@@ -1,0 +1,176 @@
+package io.penstock.jetstream.consumer;
+
+import io.penstock.jetstream.state.ApplyResult;
+import io.penstock.jetstream.state.RecordType;
+import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.consumer.ConsumerOps;
+import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.consumer.PendingSet;
+import io.penstock.jetstream.state.header.Headers;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The leader's copy of a consumer's state, which runs ahead of the log. Each change of the copy is also written as one of
+ * the {@link ConsumerOps} that the log carries later. Owned by the loop.
+ */
+final class ProgressWriter {
+    /** This much progress goes into the log without waiting for more. */
+    private static final long URGENT_BYTES = 32 << 10;
+
+    private final ConsumerContext context;
+    private final ConsumerOps ops = new ConsumerOps();
+
+    /** Whether the log keeps the progress; that of a consumer in memory is only here. */
+    private final boolean tracked;
+
+    private ConsumerState live;
+
+    /** Acknowledgements to answer once the progress of now is in the log. */
+    private List<String> replies = new ArrayList<>(0);
+
+    ProgressWriter(ConsumerContext context, ConsumerState committed) {
+        this.context = context;
+        this.tracked = context.machine().tracks(committed);
+        reset(committed);
+    }
+
+    /**
+     * Goes on from the log's state. The copy's deadlines are by this node's steady clock: a wall clock set wrong for a
+     * moment must not hold up redeliveries once it is right again.
+     */
+    void reset(ConsumerState committed) {
+        live = committed.copy();
+        live.pending().shiftDeadlines(context.loop().steady() - context.group().logTime());
+        ops.clear();
+    }
+
+    ConsumerState live() {
+        return live;
+    }
+
+    /** Notes a first delivery; answers its deadline. */
+    long deliver(long sequence, long steady) {
+        long deadline = steady + live.ackWait(1);
+        ops.deliver(sequence - live.deliveredStream());
+        live.deliver(sequence, context.loop().now(), deadline);
+        written();
+        return deadline;
+    }
+
+    /** Notes another delivery; answers its deadline. */
+    long redeliver(PendingSet.Entry entry, long steady) {
+        long deadline = steady + live.ackWait(entry.deliveries() + 1);
+        live.redeliver(entry.streamSequence(), context.loop().now(), deadline);
+        ops.redeliver(entry.streamSequence());
+        written();
+        return deadline;
+    }
+
+    /** Answers whether the message was waiting for it. */
+    boolean ack(long sequence) {
+        if (!live.ack(sequence, context.loop().now())) {
+            return false;
+        }
+        ops.ack(sequence);
+        written();
+        return true;
+    }
+
+    void ackAll(long sequence) {
+        live.ackAll(sequence, context.loop().now(), _ -> {});
+        ops.ackAll(sequence);
+        written();
+    }
+
+    void exhaust(long sequence) {
+        live.exhaust(sequence);
+        ops.exhaust(sequence);
+        written();
+    }
+
+    /** Puts off a redelivery; answers the new deadline. */
+    long defer(long sequence, long nanos) {
+        long deadline = context.loop().steady() + nanos;
+        live.defer(sequence, deadline);
+        ops.defer(sequence, nanos);
+        written();
+        return deadline;
+    }
+
+    /** Tells the log alone that a message is due, so that a new leader knows. */
+    void due(long sequence) {
+        ops.defer(sequence, 0);
+        written();
+    }
+
+    void skipTo(long sequence) {
+        ops.skip(sequence - live.deliveredStream());
+        live.skipTo(sequence);
+        written();
+    }
+
+    private void written() {
+        if (tracked) {
+            context.shared().progress().of(this, ops.length() > URGENT_BYTES);
+        } else {
+            ops.clear();
+        }
+    }
+
+    /** Answers an acknowledgement. The answer promises that it outlives a crash, so it waits for the log. */
+    void confirm(String reply) {
+        if (tracked) {
+            replies.add(reply);
+            context.shared().progress().of(this, true);
+        } else {
+            answer(reply);
+        }
+    }
+
+    private void answer(String reply) {
+        context.account().send(reply, null, Headers.NONE, Headers.NONE);
+    }
+
+    /** What these answers would confirm did not reach the log. */
+    void dropReplies() {
+        replies.clear();
+    }
+
+    /** Puts what was gathered into the log, or into a stream that is in memory only. */
+    void log() {
+        if (ops.isEmpty() && replies.isEmpty()) {
+            return;
+        }
+        List<String> confirmed = replies;
+        replies = new ArrayList<>(0);
+        byte[] gathered = ops.take();
+        ByteWriter body = new ByteWriter(gathered.length + 15);
+        body.varint(live.id()).varint(live.epoch()).raw(gathered, 0, gathered.length);
+        StreamMachine machine = context.machine();
+        if (machine.isVolatile()) {
+            machine.consumerOps(new ByteReader(body.toBytes()), context.loop().now());
+            context.group().streams().storedBytes().changed(machine);
+            confirmed.forEach(this::answer);
+            return;
+        }
+        context.group().propose(RecordType.CONSUMER_OPS, machine.id(), body.toBytes(), result -> {
+            if (!(result instanceof ApplyResult.Refused)) {
+                confirmed.forEach(this::answer);
+            }
+        });
+    }
+
+    /** Whether nothing is pending and the log's state is the same, so that the copy can be given up. */
+    boolean settled() {
+        ConsumerState committed = context.machine().consumer(live.name());
+        return ops.isEmpty()
+                && replies.isEmpty()
+                && live.pending().isEmpty()
+                && committed.pending().isEmpty()
+                && committed.deliveredStream() == live.deliveredStream()
+                && committed.deliveredConsumer() == live.deliveredConsumer();
+    }
+}

@@ -1,0 +1,21 @@
+package io.penstock.jetstream.consumer;
+
+import io.penstock.protocol.SubjectFilter;
+import io.penstock.storage.StreamStore;
+
+/** Cuts searches and counts by a filter into slices. */
+final class Scans {
+    private Scans() {}
+
+    /** The end of the slice that begins at {@code from}, {@link Long#MAX_VALUE} for the last; charges the allowance. */
+    static long sliceEnd(StreamStore store, SubjectFilter filter, long from, Allowance allowance) {
+        if (filter.isAll() || (filter.isLiteral() && filter.patterns().size() == 1)) {
+            // The store answers from its indexes.
+            return Long.MAX_VALUE;
+        }
+        long last = store.state().lastSequence();
+        long to = last - from < Allowance.SCAN_SLICE ? last : store.sliceEnd(from, Allowance.SCAN_SLICE);
+        allowance.scanned(from, to);
+        return to >= last ? Long.MAX_VALUE : to;
+    }
+}

@@ -1,0 +1,174 @@
+package io.penstock.jetstream.state;
+
+import io.penstock.jetstream.state.ApplyResult.Status;
+import io.penstock.protocol.SubjectFilter;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.jetstream.ConsumerAction;
+import io.penstock.protocol.jetstream.ConsumerConfig;
+import io.penstock.protocol.jetstream.GoTime;
+import io.penstock.protocol.jetstream.JetStreamJson;
+import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.storage.DamagedMessageException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.stream.LongStream;
+
+/** Decodes the records that change one stream, and applies them to it. */
+final class RecordApplier {
+    private final boolean replicated;
+    private final BiConsumer<StreamMachine, long[]> messagesLost;
+    private final PublishResult published = new PublishResult();
+
+    RecordApplier(boolean replicated, BiConsumer<StreamMachine, long[]> messagesLost) {
+        this.replicated = replicated;
+        this.messagesLost = messagesLost;
+    }
+
+    /** @param in at the record's body */
+    ApplyResult apply(RecordType type, StreamMachine stream, long now, ByteReader in) {
+        if (type == RecordType.DEFERRED) {
+            RecordType inner = RecordType.of(in.u8());
+            return stream.retention().deferring(() -> apply(inner, stream, now, in));
+        }
+        if (!stream.phase().takes(type)) {
+            return Status.MOVING;
+        }
+        StreamConsumers consumers = stream.consumerRecords();
+        return switch (type) {
+            case PUBLISH, PUBLISH_V2 -> publish(stream, type == RecordType.PUBLISH, now, in);
+            case PUBLISH_BATCH, PUBLISH_BATCH_V2 ->
+                stream.publishBatch(now, BatchRecord.read(in, type == RecordType.PUBLISH_BATCH));
+            case PUBLISH_FAST -> FastBatchRecord.apply(stream, now, in);
+            case STREAM_UPDATE -> update(stream, in);
+            case PURGE -> purge(stream, in);
+            case MESSAGE_DELETE -> Status.found(stream.remove(in.varint(), null, in.bool()));
+            case CONSUMER_PUT -> putConsumer(consumers, now, in);
+            case CONSUMER_DELETE -> Status.found(consumers.remove(in.text()));
+            case CONSUMER_RESET -> reset(consumers, (int) in.varint(), in.varint());
+            case CONSUMER_PAUSE -> pause(consumers, in.text(), in.varint());
+            case TICK, TICK_V2 -> expire(stream, now, type == RecordType.TICK);
+            case MESSAGES_LOST -> lose(stream, in);
+            case ADOPT -> {
+                stream.place(stream.placement().assigned(in.varint(), in.varint()));
+                yield new ApplyResult.Stream(stream);
+            }
+            default -> {
+                run(type, stream, now, in);
+                yield Status.DONE;
+            }
+        };
+    }
+
+    /** The records that have nothing to report. */
+    private static void run(RecordType type, StreamMachine stream, long now, ByteReader in) {
+        switch (type) {
+            case CONSUMER_OPS -> stream.consumerOps(in, now);
+            case CLEANUP -> stream.cleanUp(now);
+            case IMPORT -> StreamCopy.takeMessages(stream, in);
+            case IMPORT_END -> StreamCopy.takeRest(stream, in);
+            case FENCE -> stream.fence(in.varint());
+            case UNFENCE -> stream.unfence(in.varint());
+            default -> throw new IllegalStateException("record " + type + " in the wrong place");
+        }
+    }
+
+    private PublishResult publish(StreamMachine stream, boolean legacy, long now, ByteReader in) {
+        String subject = in.latin();
+        int headersLength = in.length();
+        int headersOffset = in.position();
+        int payloadOffset = headersOffset + headersLength;
+        stream.intake()
+                .publish(
+                        legacy,
+                        now,
+                        subject,
+                        in.array(),
+                        headersOffset,
+                        headersLength,
+                        payloadOffset,
+                        in.end() - payloadOffset,
+                        published);
+        return published;
+    }
+
+    /** Without replicas there is no other copy to wait for, so a damaged message that expiry meets is lost at once. */
+    private ApplyResult expire(StreamMachine stream, long now, boolean legacy) {
+        LongStream.Builder lost = LongStream.builder();
+        try {
+            while (true) {
+                try {
+                    MessageExpiry.expire(stream.messages(), now, legacy);
+                    return Status.DONE;
+                } catch (DamagedMessageException e) {
+                    if (replicated || !stream.store().isDamaged(e.sequence())) {
+                        throw e;
+                    }
+                    stream.messages().lose(e.sequence());
+                    lost.add(e.sequence());
+                }
+            }
+        } finally {
+            reportLost(stream, lost);
+        }
+    }
+
+    private ApplyResult lose(StreamMachine stream, ByteReader in) {
+        LongStream.Builder lost = LongStream.builder();
+        while (in.hasMore()) {
+            long sequence = in.varint();
+            if (stream.messages().lose(sequence)) {
+                lost.add(sequence);
+            }
+        }
+        reportLost(stream, lost);
+        return Status.DONE;
+    }
+
+    private void reportLost(StreamMachine stream, LongStream.Builder lost) {
+        long[] sequences = lost.build().toArray();
+        if (sequences.length > 0) {
+            messagesLost.accept(stream, sequences);
+        }
+    }
+
+    private static ApplyResult update(StreamMachine stream, ByteReader in) {
+        StreamConfig config = JetStreamJson.readOwn(in.block(), StreamConfig.class);
+        long version = in.hasMore() ? in.varint() : 0;
+        if (version == 0 || version > stream.version()) {
+            stream.reconfigure(config);
+            stream.place(stream.placement().assigned(stream.generation(), version));
+        }
+        return new ApplyResult.Stream(stream);
+    }
+
+    private static ApplyResult purge(StreamMachine stream, ByteReader in) {
+        long count = in.varint();
+        List<String> patterns = new ArrayList<>();
+        for (long i = 0; i < count; i++) {
+            patterns.add(in.latin());
+        }
+        return new ApplyResult.Count(stream.purge(SubjectFilter.of(patterns), in.varint(), in.varint()));
+    }
+
+    private static ApplyResult putConsumer(StreamConsumers consumers, long now, ByteReader in) {
+        String name = in.text();
+        ConsumerAction action = ConsumerAction.fromWire(in.text());
+        int limit = (int) in.varint();
+        consumers.put(name, JetStreamJson.readOwn(in.block(), ConsumerConfig.class), action, now, limit);
+        return Status.DONE;
+    }
+
+    private static ApplyResult reset(StreamConsumers consumers, int id, long sequence) {
+        long from = consumers.reset(id, sequence);
+        return from == 0 ? Status.ABSENT : new ApplyResult.Count(from);
+    }
+
+    private static ApplyResult pause(StreamConsumers consumers, String name, long until) {
+        if (!consumers.pause(name, until == 0 ? null : GoTime.instant(until))) {
+            return new ApplyResult.Refused(JsError.CONSUMER_NOT_FOUND.of());
+        }
+        return Status.DONE;
+    }
+}

@@ -1,0 +1,268 @@
+package io.penstock.jetstream.state;
+
+import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.consumer.ConsumerTable;
+import io.penstock.jetstream.state.consumer.StartSearches;
+import io.penstock.protocol.SubjectFilter;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.jetstream.DiscardPolicy;
+import io.penstock.protocol.jetstream.RetentionPolicy;
+import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.storage.StreamState;
+import io.penstock.storage.StreamStore;
+import io.penstock.storage.SubjectState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+/**
+ * Removes messages at the stream's limits, and when no consumer waits for them any more.
+ *
+ * <p>A lowered limit or a change of interest can concern every message. An ordinary record does all of that work at once.
+ * A {@link RecordType#DEFERRED} record does one slice and notes where to go on, and each {@link RecordType#CLEANUP} record
+ * does the next. Slices are counted, never timed, so replicas agree on them.
+ */
+final class Retention {
+    /** Messages or subjects that one slice looks at. */
+    static final int SLICE = 1_000;
+
+    /** What a publish removes at most while limits are being enforced in slices. */
+    private static final int PER_PUBLISH = 4;
+
+    private final StreamMessages stream;
+    private final StreamStore store;
+    private final ConsumerTable consumers;
+    private final StartSearches searches;
+    private boolean deferring;
+
+    /** The sequence from which messages are yet to be checked for interest; 0 when none are. */
+    private long sweepFrom;
+
+    /** The subject behind which the limit per subject is yet to be enforced, empty for all; null when it holds. */
+    private String trimAfter;
+
+    /** Whether the stream may exceed its limits of messages and bytes. */
+    private boolean trimming;
+
+    Retention(StreamMessages stream, ConsumerTable consumers, StartSearches searches) {
+        this.stream = stream;
+        this.store = stream.store();
+        this.consumers = consumers;
+        this.searches = searches;
+    }
+
+    // --- limits ---------------------------------------------------------------------------------------------------
+
+    /** Applies the limits after a message was stored. */
+    void stored(String subject) {
+        if (stream.config().maxMsgsPerSubject() > 0) {
+            trimSubject(subject, trimAfter == null ? Integer.MAX_VALUE : PER_PUBLISH);
+        }
+        trim(trimming ? PER_PUBLISH : Integer.MAX_VALUE);
+    }
+
+    /** Applies a new configuration to the messages that are there. */
+    void reconfigured(StreamConfig before) {
+        StreamConfig next = stream.config();
+        if (next.maxMsgsPerSubject() > 0
+                && (before.maxMsgsPerSubject() <= 0 || next.maxMsgsPerSubject() < before.maxMsgsPerSubject())) {
+            trimAfter = "";
+        }
+        trimming = true;
+        if (next.retention() != before.retention()) {
+            sweepFrom = 1;
+        }
+        start();
+    }
+
+    /** Applies all limits, to messages that came under others. */
+    void enforceAll() {
+        trimAfter = "";
+        trimming = true;
+        start();
+    }
+
+    /** Answers how many messages it removed. */
+    private int trimSubject(String subject, int most) {
+        int removed = 0;
+        for (SubjectState held = store.subject(subject);
+                removed < most
+                        && held != null
+                        && held.messages() > stream.config().maxMsgsPerSubject();
+                held = store.subject(subject)) {
+            stream.remove(held.firstSequence(), subject, false);
+            removed++;
+        }
+        return removed;
+    }
+
+    /** Answers whether the limits hold. Where new messages are refused, those that are there stay. */
+    private boolean trim(int most) {
+        StreamConfig config = stream.config();
+        for (int left = most; config.discard() == DiscardPolicy.OLD && exceeds(config, store.state()); left--) {
+            if (left == 0) {
+                return false;
+            }
+            stream.remove(store.state().firstSequence(), null, false);
+        }
+        return true;
+    }
+
+    private static boolean exceeds(StreamConfig config, StreamState state) {
+        return state.messages() > 0
+                && ((config.maxMsgs() > 0 && state.messages() > config.maxMsgs())
+                        || (config.maxBytes() > 0 && state.bytes() > config.maxBytes()));
+    }
+
+    private void trimSubjects(boolean atOnce) {
+        if (stream.config().maxMsgsPerSubject() <= 0) {
+            trimAfter = null;
+            return;
+        }
+        List<String> page = new ArrayList<>();
+        String after = trimAfter.isEmpty() ? null : trimAfter;
+        store.subjects(SubjectFilter.ALL, "", after, Integer.MAX_VALUE, (subject, _) -> {
+            page.add(subject);
+            return page.size() < SLICE;
+        });
+        int left = SLICE;
+        for (String subject : page) {
+            if (!atOnce) {
+                left -= trimSubject(subject, left);
+            } else if (trimSubject(subject, Integer.MAX_VALUE) > 0) {
+                // Every release applies the other limits at this point, and the order decides what stays.
+                trim(Integer.MAX_VALUE);
+            }
+            if (left == 0) {
+                return;
+            }
+            trimAfter = subject;
+        }
+        if (page.size() < SLICE) {
+            trimAfter = null;
+        }
+    }
+
+    // --- interest -------------------------------------------------------------------------------------------------
+
+    /** Whether some consumer waits for messages on this subject. */
+    boolean hasInterest(String subject) {
+        return consumers.byFilter().anyMatching(subject, _ -> true);
+    }
+
+    /** A consumer is done with a message. */
+    void acknowledged(long sequence) {
+        switch (stream.config().retention()) {
+            case LIMITS -> {}
+            case WORKQUEUE -> stream.remove(sequence, null, false);
+            case INTEREST -> removeUnlessNeeded(sequence);
+        }
+    }
+
+    private void removeUnlessNeeded(long sequence) {
+        searches.finishFor(sequence);
+        Predicate<ConsumerState> needs = consumer -> consumer.needs(sequence);
+        if (consumers.byFilter().anyUnfiltered(needs)) {
+            return;
+        }
+        String subject = consumers.allUnfiltered() ? null : store.subjectOf(sequence);
+        if (subject == null || !consumers.byFilter().anyMatching(subject, needs)) {
+            stream.remove(sequence, subject, false);
+        }
+    }
+
+    /** Interest changed: removes what nobody waits for any more. */
+    void interestChanged() {
+        if (stream.config().retention() == RetentionPolicy.INTEREST) {
+            sweepFrom = 1;
+            start();
+        }
+    }
+
+    private void sweep() {
+        if (stream.config().retention() != RetentionPolicy.INTEREST) {
+            sweepFrom = 0;
+        } else if (consumers.size() == 0) {
+            sweepFrom = 0;
+            stream.purge(SubjectFilter.ALL, 0, 0);
+        } else {
+            sweepFrom = store.nextSequence(SubjectFilter.ALL, sweepFrom);
+            for (int left = SLICE; left > 0 && sweepFrom > 0; left--) {
+                removeUnlessNeeded(sweepFrom);
+                sweepFrom = store.nextSequence(SubjectFilter.ALL, sweepFrom + 1);
+            }
+        }
+    }
+
+    // --- slices ---------------------------------------------------------------------------------------------------
+
+    /** Applies a record that leaves what exceeds one slice to later records. */
+    ApplyResult deferring(Supplier<ApplyResult> record) {
+        deferring = true;
+        try {
+            return record.get();
+        } finally {
+            deferring = false;
+        }
+    }
+
+    private void start() {
+        if (!deferring) {
+            finish();
+            return;
+        }
+        slice();
+        if (unfinished()) {
+            stream.events().cleanupDeferred();
+        }
+    }
+
+    boolean unfinished() {
+        return trimAfter != null || trimming || sweepFrom > 0;
+    }
+
+    void finish() {
+        while (unfinished()) {
+            slice(true);
+        }
+    }
+
+    void slice() {
+        slice(false);
+    }
+
+    /** The limit per subject comes first, then the other limits, then interest. */
+    private void slice(boolean atOnce) {
+        stream.touched();
+        if (trimAfter != null) {
+            trimSubjects(atOnce);
+        }
+        if (trimAfter == null && trimming) {
+            trimming = !trim(SLICE);
+        }
+        if (trimAfter == null && !trimming && sweepFrom > 0) {
+            sweep();
+        }
+    }
+
+    /** Where the next slice goes on, for a checkpoint; nothing when none is due. */
+    byte[] encode() {
+        ByteWriter out = new ByteWriter(16);
+        if (unfinished()) {
+            out.varint(sweepFrom).bool(trimming).bool(trimAfter != null).latin(trimAfter == null ? "" : trimAfter);
+        }
+        return out.toBytes();
+    }
+
+    void decode(ByteReader in) {
+        if (in.hasMore()) {
+            sweepFrom = in.varint();
+            trimming = in.bool();
+            boolean perSubject = in.bool();
+            String after = in.latin();
+            trimAfter = perSubject ? after : null;
+        }
+    }
+}

@@ -1,0 +1,226 @@
+package io.penstock.jetstream.state;
+
+import io.penstock.jetstream.state.consumer.StartSearches;
+import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.state.index.ExpiryIndex;
+import io.penstock.jetstream.state.index.LostSequences;
+import io.penstock.protocol.InvalidTransformException;
+import io.penstock.protocol.SubjectFilter;
+import io.penstock.protocol.SubjectTransform;
+import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.GoTime;
+import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.storage.StreamStore;
+import io.penstock.storage.SubjectState;
+import org.agrona.collections.Hashing;
+
+/**
+ * The messages of a stream under its configuration. Every change of the store goes through here, so that the indexes, the
+ * checksum and the listener follow it.
+ */
+final class StreamMessages {
+    /** So far a purge may move the next sequence: there is always room for more. */
+    private static final long LAST_SKIP = 1L << 62;
+
+    /** A roll-up of up to this many messages reports each, which spares consumers a recount. */
+    private static final int MOST_REPORTED_SINGLY = 64;
+
+    private final StreamStore store;
+    private final boolean replicated;
+    private final StartSearches searches;
+    private final ExpiryIndex expiry = new ExpiryIndex();
+    private final LostSequences lost = new LostSequences();
+
+    private StreamConfig config;
+    private SubjectTransform transform;
+    private StreamEvents events = StreamEvents.NONE;
+    private String lastMessageId = "";
+
+    /** Comes from every message ever stored, in order, and from each that was removed singly: equal on equal replicas. */
+    private long rolling;
+
+    private boolean changed = true;
+
+    StreamMessages(StreamStore store, boolean replicated, StartSearches searches) {
+        this.store = store;
+        this.replicated = replicated;
+        this.searches = searches;
+    }
+
+    void configure(StreamConfig next) {
+        config = next;
+        transform = null;
+        if (next.subjectTransform() != null) {
+            try {
+                String source = next.subjectTransform().src();
+                transform = SubjectTransform.of(
+                        source.isEmpty() ? ">" : Subjects.fromUtf8(source),
+                        Subjects.fromUtf8(next.subjectTransform().dest()));
+            } catch (InvalidTransformException e) {
+                throw new IllegalStateException("stream " + next.name() + " has an invalid subject transform", e);
+            }
+        }
+        changed = true;
+    }
+
+    void append(long sequence, long now, String subject, MessageBytes message) {
+        searches.beforeChange(subject);
+        store.append(
+                sequence,
+                now,
+                subject,
+                message.array,
+                message.headersOffset,
+                message.headersLength,
+                message.payloadOffset,
+                message.payloadLength);
+        if (replicated) {
+            long mixed = (rolling * 31 + sequence) * 31 + now;
+            mixed = (mixed * 31 + subject.hashCode()) * 31 + message.checksum();
+            rolling = mixed & Long.MAX_VALUE;
+        }
+    }
+
+    /** Leaves a note that the last message of a subject came to its end. */
+    void storeMarker(String subject, long ttl, long now) {
+        String lines =
+                "Nats-Marker-Reason: MaxAge\r\nNats-TTL: " + GoTime.formatDuration(ttl) + "\r\nNats-Rollup: sub\r\n";
+        byte[] block = Headers.of(lines);
+        long sequence = store.state().lastSequence() + 1;
+        append(sequence, now, subject, new MessageBytes().of(block, 0, block.length, block.length, 0));
+        expiry.add(sequence, now + ttl);
+        changed = true;
+        events.stored(sequence, subject);
+    }
+
+    /** Removes one message, whose subject may be given as null; answers whether it was held. */
+    boolean remove(long sequence, String subject, boolean erase) {
+        String known = subject;
+        if (known == null && (!searches.isEmpty() || events.wantsSubject(sequence))) {
+            known = store.subjectOf(sequence);
+        }
+        searches.beforeChange(known);
+        if (!store.remove(sequence, erase)) {
+            return false;
+        }
+        if (replicated) {
+            // Added, so that the order of removals between two messages is of no account.
+            rolling = (rolling + Hashing.hash(sequence)) & Long.MAX_VALUE;
+        }
+        expiry.removed(sequence);
+        events.removed(sequence, known);
+        return true;
+    }
+
+    /** Removes a message that cannot be read, and lists it as lost; answers whether it was held. */
+    boolean lose(long sequence) {
+        long size = store.storedSize(sequence);
+        boolean held = remove(sequence, null, false);
+        if (held) {
+            lost.add(sequence, size);
+        }
+        return held;
+    }
+
+    /**
+     * Removes messages; see {@link StreamStore#purge}. Answers how many. All below a sequence that is yet to come: the next
+     * message gets that sequence, as nats-server has it.
+     */
+    long purge(SubjectFilter filter, long belowSequence, long keep) {
+        searches.beforePurge(filter);
+        long purged = store.purge(filter, belowSequence, keep);
+        long last = store.state().lastSequence();
+        boolean skips = filter.isAll() && keep == 0 && belowSequence > last + 1 && belowSequence <= LAST_SKIP;
+        if (skips) {
+            store.skip(belowSequence - 1, store.state().lastTimestampNanos());
+        }
+        if (filter.isAll() && keep == 0 && belowSequence == 0 && lost.count() > 0) {
+            lost.clear();
+            changed = true;
+        }
+        if (purged > 0 || skips) {
+            events.purged();
+        }
+        return purged;
+    }
+
+    /** Removes the messages that match and came before a roll-up message. */
+    void rollUp(SubjectFilter filter, long sequence) {
+        searches.beforePurge(filter);
+        String subject = filter.patterns().getFirst();
+        SubjectState held = filter.isLiteral() ? store.subject(subject) : null;
+        if (held == null || held.messages() > MOST_REPORTED_SINGLY) {
+            if (store.purge(filter, sequence, 0) > 0) {
+                events.purged();
+            }
+            return;
+        }
+        // As in a purge, the checksum and the expiry index stay as they are.
+        for (; held != null && held.firstSequence() < sequence; held = store.subject(subject)) {
+            store.remove(held.firstSequence(), false);
+            events.removed(held.firstSequence(), subject);
+        }
+    }
+
+    /** Notes that something which belongs into the next checkpoint has changed. */
+    void touched() {
+        changed = true;
+    }
+
+    boolean changed() {
+        return changed;
+    }
+
+    void checkpointed() {
+        changed = false;
+    }
+
+    StreamEvents events() {
+        return events;
+    }
+
+    void listen(StreamEvents listener) {
+        events = listener;
+    }
+
+    /** The id of the message that came last; empty when it had none. */
+    String lastMessageId() {
+        return lastMessageId;
+    }
+
+    void lastMessageId(String id) {
+        if (!id.equals(lastMessageId)) {
+            lastMessageId = id;
+            changed = true;
+        }
+    }
+
+    long rolling() {
+        return rolling;
+    }
+
+    void rolling(long checksum) {
+        rolling = checksum;
+    }
+
+    StreamConfig config() {
+        return config;
+    }
+
+    StreamStore store() {
+        return store;
+    }
+
+    /** How subjects change on their way in; null when they do not. */
+    SubjectTransform transform() {
+        return transform;
+    }
+
+    ExpiryIndex expiry() {
+        return expiry;
+    }
+
+    LostSequences lost() {
+        return lost;
+    }
+}

@@ -1,0 +1,265 @@
+package io.penstock.jetstream.state.consumer;
+
+import io.penstock.jetstream.state.index.FilterIndex;
+import io.penstock.jetstream.state.index.SortedPages;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.jetstream.AckPolicy;
+import io.penstock.protocol.jetstream.ConsumerConfig;
+import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.function.Predicate;
+import java.util.zip.CRC32C;
+
+/**
+ * The consumers of one stream by name, id and filter, with running totals, so that nothing has to visit them all. A
+ * consumer changes only within {@link #edit}, which may replace its object: keep names, not objects, across turns.
+ */
+public final class ConsumerTable {
+    /** Changed consumers whose part of the digest may wait to be computed. */
+    private static final int MOST_STALE = 256;
+
+    /** What consumers are counted by. */
+    private record Kind(boolean counts, int replicas, boolean durable, boolean acks, boolean filtered) {
+        static Kind of(ConsumerState consumer) {
+            ConsumerConfig config = consumer.config();
+            return new Kind(
+                    ConsumerRules.counts(config),
+                    config.numReplicas(),
+                    !config.durableName().isEmpty(),
+                    config.ackPolicy() != AckPolicy.NONE,
+                    !consumer.filter().isAll());
+        }
+
+        int replicasIn(StreamConfig stream) {
+            return ConsumerRules.replicas(replicas, durable, stream);
+        }
+    }
+
+    private final SortedPages<String, ConsumerState> byName = new SortedPages<>(ConsumerState::name);
+    private final SortedPages<Integer, ConsumerState> byId = new SortedPages<>(ConsumerState::id);
+    private final FilterIndex<ConsumerState> byFilter = new FilterIndex<>();
+    private final Map<Kind, Integer> kinds = new HashMap<>(2);
+
+    /** Whether each consumer's part of the digest is kept as its tag in {@link #byName}. */
+    private final boolean keepsDigest;
+
+    private final LinkedHashSet<String> stale = new LinkedHashSet<>(2);
+    private int nextId = 1;
+    private int snapshots;
+    private long memoryBytes;
+
+    /** @param keepsDigest whether {@link #digest} will be asked for again and again */
+    public ConsumerTable(boolean keepsDigest) {
+        this.keepsDigest = keepsDigest;
+    }
+
+    // --- reading --------------------------------------------------------------------------------------------------
+
+    public ConsumerState get(String name) {
+        return byName.get(name);
+    }
+
+    public ConsumerState get(int id) {
+        return byId.get(id);
+    }
+
+    public int size() {
+        return byName.size();
+    }
+
+    /** All of them by name. */
+    public Collection<ConsumerState> all() {
+        return Collections.unmodifiableCollection(byName);
+    }
+
+    /** At most {@code limit} consumers by name, leaving out the first {@code offset}. */
+    public List<ConsumerState> page(int offset, int limit) {
+        return byName.slice(offset, limit);
+    }
+
+    /** At most {@code limit} consumers whose names come after {@code name}; the empty name is before all. */
+    public List<ConsumerState> after(String name, int limit) {
+        List<ConsumerState> page = new ArrayList<>();
+        for (Iterator<ConsumerState> it = byName.from(name + '\0'); it.hasNext() && page.size() < limit; ) {
+            page.add(it.next());
+        }
+        return page;
+    }
+
+    /** For searching only. */
+    public FilterIndex<ConsumerState> byFilter() {
+        return byFilter;
+    }
+
+    /** How many count towards limits and have a number of {@link ConsumerRules#replicas} that passes the test. */
+    public int counted(StreamConfig stream, IntPredicate replicas) {
+        return count(kind -> kind.counts && replicas.test(kind.replicasIn(stream)));
+    }
+
+    /** How many have more than one replica, whether they count towards limits or not: they cost a node the same. */
+    public int replicated(StreamConfig stream) {
+        return count(kind -> kind.replicasIn(stream) > 1);
+    }
+
+    /** Whether any takes acknowledgements. */
+    public boolean anyAcknowledged() {
+        return count(Kind::acks) > 0;
+    }
+
+    public boolean allUnfiltered() {
+        return count(Kind::filtered) == 0;
+    }
+
+    private int count(Predicate<Kind> test) {
+        int sum = 0;
+        for (Map.Entry<Kind, Integer> entry : kinds.entrySet()) {
+            sum += test.test(entry.getKey()) ? entry.getValue() : 0;
+        }
+        return sum;
+    }
+
+    public long memoryBytes() {
+        return memoryBytes;
+    }
+
+    // --- changing -------------------------------------------------------------------------------------------------
+
+    /** Adds a consumer that has no start yet. */
+    public ConsumerState create(String name, long now, ConsumerConfig config) {
+        ConsumerState consumer = new ConsumerState(nextId++, name, now, config);
+        add(consumer);
+        return consumer;
+    }
+
+    private void add(ConsumerState consumer) {
+        index(consumer);
+        kinds.merge(Kind.of(consumer), 1, Integer::sum);
+        memoryBytes += consumer.memoryBytes();
+        changed(consumer);
+    }
+
+    private void index(ConsumerState consumer) {
+        consumer.snapshot = snapshots;
+        byName.put(consumer);
+        byId.put(consumer);
+        byFilter.put(consumer.filter(), consumer.id(), consumer);
+    }
+
+    /** Removes a consumer and answers it, or null. */
+    public ConsumerState remove(String name) {
+        ConsumerState consumer = byName.removeKey(name);
+        if (consumer != null) {
+            byId.removeKey(consumer.id());
+            byFilter.remove(consumer.filter(), consumer.id());
+            kinds.computeIfPresent(Kind.of(consumer), (_, count) -> count == 1 ? null : count - 1);
+            memoryBytes -= consumer.memoryBytes();
+            stale.remove(name);
+        }
+        return consumer;
+    }
+
+    /** Gives a consumer another configuration; answers the object that stands for it from now on. */
+    public ConsumerState configure(ConsumerState consumer, ConsumerConfig next) {
+        ConsumerState changed = remove(consumer.name()).copy();
+        changed.configure(next);
+        add(changed);
+        return changed;
+    }
+
+    /**
+     * Changes a consumer's progress. An object that a snapshot holds is left as it is and replaced by a copy.
+     *
+     * @return the object that stands for the consumer from now on
+     */
+    public ConsumerState edit(ConsumerState consumer, Consumer<ConsumerState> change) {
+        assert consumer == get(consumer.name()) : "consumer was replaced";
+        ConsumerState writable = consumer;
+        if (consumer.snapshot != snapshots) {
+            writable = consumer.copy();
+            index(writable);
+        }
+        long before = writable.memoryBytes();
+        try {
+            change.accept(writable);
+        } finally {
+            memoryBytes += writable.memoryBytes() - before;
+            changed(writable);
+        }
+        return writable;
+    }
+
+    // --- digest and checkpoints -----------------------------------------------------------------------------------
+
+    private void changed(ConsumerState consumer) {
+        if (keepsDigest && stale.add(consumer.name()) && stale.size() > MOST_STALE) {
+            refresh(stale.removeFirst());
+        }
+    }
+
+    private void refresh(String name) {
+        byName.tag(name, digestOf(get(name)));
+    }
+
+    /** Continues a stream's digest with the names and the progress of its consumers. Releases agree on the result. */
+    public long digest(long start) {
+        if (!keepsDigest) {
+            byName.copy().forEach(consumer -> refresh(consumer.name()));
+        }
+        stale.forEach(this::refresh);
+        stale.clear();
+        return byName.foldTags(start, (sum, tag) -> sum * 31 * 31 + tag);
+    }
+
+    private static long digestOf(ConsumerState consumer) {
+        ByteWriter progress = new ByteWriter(64);
+        consumer.encodeProgress(progress);
+        CRC32C crc = new CRC32C();
+        crc.update(progress.array(), 0, progress.length());
+        return consumer.name().hashCode() * 31L + crc.getValue();
+    }
+
+    /** The consumers by name as they are now. Any thread may read them, but not copy them, while the table goes on. */
+    public Collection<ConsumerState> snapshot() {
+        snapshots++;
+        return byName.copy();
+    }
+
+    /**
+     * The present consumers, to be encoded later by any thread.
+     *
+     * @param withProgress false when the messages are not kept: without them a consumer has nothing to go on from
+     */
+    public Consumer<ByteWriter> freeze(boolean withProgress) {
+        Collection<ConsumerState> frozen = snapshot();
+        int frozenNextId = nextId;
+        return out -> {
+            out.varint(frozenNextId).varint(frozen.size());
+            frozen.forEach(consumer -> (withProgress ? consumer : fresh(consumer)).encode(out));
+        };
+    }
+
+    private static ConsumerState fresh(ConsumerState consumer) {
+        ConsumerState state = new ConsumerState(consumer.id(), consumer.name(), consumer.created(), consumer.config());
+        state.startAt(1);
+        return state;
+    }
+
+    /** Replaces all consumers. */
+    public void decode(ByteReader in) {
+        snapshot().forEach(consumer -> remove(consumer.name()));
+        nextId = (int) in.varint();
+        for (long left = in.varint(); left > 0; left--) {
+            add(ConsumerState.decode(in));
+        }
+    }
+}

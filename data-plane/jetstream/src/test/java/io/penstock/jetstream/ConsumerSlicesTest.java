@@ -1,0 +1,171 @@
+package io.penstock.jetstream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.protocol.SubjectFilter;
+import java.util.Random;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
+
+/** A consumer's work on a large stream takes many turns of the loop, and comes out right while the stream changes. */
+class ConsumerSlicesTest {
+    private static final long SECOND = 1_000_000_000L;
+    private static final int MESSAGES = 60_000;
+    private static final String EXPLICIT = "\"ack_policy\":\"explicit\",\"max_ack_pending\":-1";
+
+    private final TestingNode node = new TestingNode().start();
+
+    private void createStream(String more) {
+        node.createStream("S", "\"subjects\":[\"s.>\"]" + more);
+    }
+
+    private void fill(int messages, String... headers) {
+        for (int i = 0; i < messages; i++) {
+            node.send("s." + i % 2 + "." + i, null, "x", headers);
+        }
+        node.loop.runAll();
+    }
+
+    /** Runs {@code each} in every turn of the stream's loop until {@code done}; answers how many turns that took. */
+    private int turnsUntil(BooleanSupplier done, Runnable each) {
+        GroupLoop loop = node.stream("S").group().loop();
+        int[] turns = {0};
+        loop.execute(new Runnable() {
+            @Override
+            public void run() {
+                if (!done.getAsBoolean() && turns[0]++ < 100_000) {
+                    each.run();
+                    loop.execute(this);
+                }
+            }
+        });
+        node.loop.runAll();
+        return turns[0];
+    }
+
+    private TestingNode.Inbox ask(String subject, String body) {
+        TestingNode.Inbox box = node.inbox();
+        node.send("$JS.API." + subject, box.subject, body);
+        return box;
+    }
+
+    private JsonNode info(String consumer) {
+        return node.api("CONSUMER.INFO.S." + consumer, "");
+    }
+
+    @Test
+    void aLastPerSubjectConsumerIsCreatedWhileMessagesAreStored() {
+        createStream("");
+        fill(MESSAGES);
+        StreamMachine stream = node.stream("S").machine();
+        String config = "{\"durable_name\":\"c\",\"deliver_policy\":\"last_per_subject\",\"filter_subject\":\"s.>\"}";
+        TestingNode.Inbox created = ask("CONSUMER.CREATE.S.c", "{\"stream_name\":\"S\",\"config\":" + config + "}");
+        long[] storedMeanwhile = {0};
+
+        turnsUntil(() -> !created.messages.isEmpty(), () -> {
+            if (stream.isStarting("c")) {
+                storedMeanwhile[0] = stream.store().state().lastSequence() - MESSAGES;
+                node.send("s.1.59999", null, "again");
+            }
+        });
+
+        assertThat(storedMeanwhile[0]).isGreaterThan(10);
+        assertThat(TestingNode.json(created.take()).get("num_pending").asLong())
+                .isEqualTo(stream.store().state().messages());
+        assertThat(node.request("$JS.API.CONSUMER.MSG.NEXT.S.c", "").subject()).isEqualTo("s.0.0");
+    }
+
+    @Test
+    void aCountInSlicesFollowsRemovalsBeforeAndBehindIt() {
+        createStream("");
+        node.createConsumer("S", "c", EXPLICIT + ",\"filter_subject\":\"s.0.*\"");
+        fill(MESSAGES);
+        StreamMachine stream = node.stream("S").machine();
+        TestingNode.Inbox shown = ask("CONSUMER.INFO.S.c", "");
+        Random random = new Random(1);
+
+        int turns = turnsUntil(
+                () -> !shown.messages.isEmpty(), () -> stream.remove(1 + random.nextInt(MESSAGES), null, false));
+
+        assertThat(turns).isGreaterThan(MESSAGES / 4_000 - 2);
+        assertThat(TestingNode.json(shown.take()).get("num_pending").asLong())
+                .isEqualTo(stream.store().pending(SubjectFilter.of("s.0.*"), 1, false))
+                .isLessThan(MESSAGES / 2);
+    }
+
+    @Test
+    void aPullWithoutWaitingGetsAMatchFarAheadAndThenHearsOfTheEnd() {
+        createStream("");
+        node.createConsumer("S", "c", EXPLICIT + ",\"filter_subject\":\"s.rare.*\"");
+        fill(MESSAGES);
+        node.publish("s.rare.1", "found");
+        fill(10_000);
+        TestingNode.Inbox box = ask("CONSUMER.MSG.NEXT.S.c", "{\"batch\":2,\"no_wait\":true}");
+
+        int turns = turnsUntil(() -> box.messages.size() == 2, () -> {});
+
+        assertThat(turns).isGreaterThan(2 * MESSAGES / 4_000 - 4);
+        assertThat(box.take().payload()).isEqualTo("found");
+        assertThat(box.take().status()).startsWith("404");
+    }
+
+    @Test
+    void aHugePendingSetIsRedeliveredInOrderAndPurgedInSlices() {
+        createStream("");
+        node.createConsumer("S", "c", EXPLICIT);
+        fill(20_000);
+        TestingNode.Inbox box = ask("CONSUMER.MSG.NEXT.S.c", "{\"batch\":40000}");
+        node.loop.runAll();
+        assertThat(box.messages).hasSize(20_000);
+
+        node.loop.advance(30 * SECOND);
+        assertThat(box.messages.size()).isBetween(20_001, 22_000);
+        node.loop.advance(SECOND);
+        assertThat(box.messages).hasSize(40_000);
+        assertThat(box.messages.get(39_999).reply()).startsWith("$JS.ACK.S.c.2.20000.40000.");
+
+        ask("STREAM.PURGE.S", "");
+        int turns =
+                turnsUntil(() -> node.stream("S").consumer("c").live().pending().isEmpty(), () -> {});
+        assertThat(turns).isGreaterThan(50);
+        assertThat(info("c").get("num_ack_pending").asInt()).isZero();
+    }
+
+    @Test
+    void theMessagesOfADeletedConsumerGoOverSeveralRecordsAlsoAcrossACrash() {
+        createStream(",\"retention\":\"interest\"");
+        node.createConsumer("S", "even", EXPLICIT + ",\"filter_subject\":\"s.0.*\"");
+        node.createConsumer("S", "odd", EXPLICIT + ",\"filter_subject\":\"s.1.*\"");
+        fill(20_000);
+        long before = node.log.lastIndex();
+        StreamMachine stream = node.stream("S").machine();
+        ask("CONSUMER.DELETE.S.odd", "");
+
+        turnsUntil(() -> stream.store().state().messages() < 18_000, () -> {});
+        assertThat(stream.store().state().messages()).isEqualTo(10_000);
+        assertThat(node.log.lastIndex() - before).isEqualTo(20);
+
+        node.crash();
+        assertThat(node.stream("S").machine().store().state().messages()).isEqualTo(10_000);
+    }
+
+    @Test
+    void theIdsOfAStreamThatFellSilentAreFreed() {
+        createStream(",\"max_msgs\":1");
+        for (int i = 0; i < 5_000; i++) {
+            node.send("s.a", null, "x", "Nats-Msg-Id", "id" + i);
+        }
+        node.loop.advance(100 * SECOND);
+        StreamMachine stream = node.stream("S").machine();
+        long held = stream.memoryBytes();
+        assertThat(node.publish("s.a", "x", "Nats-Msg-Id", "id7").has("duplicate"))
+                .isTrue();
+
+        node.loop.advance(30 * SECOND);
+
+        assertThat(held - stream.memoryBytes()).isGreaterThan(5_000 * 100);
+    }
+}
