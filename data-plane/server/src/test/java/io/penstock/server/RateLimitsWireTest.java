@@ -39,7 +39,7 @@ class RateLimitsWireTest {
             subscriber.ping();
             publisher.send(LARGE);
 
-            assertThat(subscriber.await("MSG ")).startsWith("MSG $SYS.ACCOUNT.A.RATE_LIMITED ");
+            assertThat(subscriber.await("MSG ")).startsWith("MSG $PENSTOCK.ADVISORY.RATE_LIMITED ");
             assertThat(node.get("metrics").body())
                     .contains(
                             "penstock_account_rate_limit{account=\"A\",rate=\"messages\"} 5000\n",

@@ -30,6 +30,10 @@ final class SystemEvents implements BrokerEvents {
     private static final String DISCONNECT_TYPE = "io.nats.server.advisory.v1.client_disconnect";
     private static final String RATE_LIMITED_TYPE = "io.penstock.server.advisory.v1.rate_limited";
     private static final String ACCOUNT_AUTH_ERROR = "$SYS.ACCOUNT.CLIENT.AUTH.ERR";
+
+    /** In the account itself; the users of the managed service may not subscribe to {@code $SYS.>}. */
+    private static final String RATE_LIMITED = "$PENSTOCK.ADVISORY.RATE_LIMITED";
+
     private static final byte[] NO_HEADERS = {};
     private static final long GATHER_MILLIS = 10;
 
@@ -134,7 +138,6 @@ final class SystemEvents implements BrokerEvents {
     /** The account itself hears it too, so it names the client without its address or token. */
     @Override
     public void rateLimited(Account account, Connection connection, RateLimit limit) {
-        String subject = accountSubject(account, "RATE_LIMITED");
         Supplier<ObjectNode> body = () -> {
             ObjectNode event = Events.header(RATE_LIMITED_TYPE, clock.instant());
             event.put("server", broker.identity().name());
@@ -147,10 +150,8 @@ final class SystemEvents implements BrokerEvents {
             Json.putPresent(client, "name", connection.request().name());
             return event;
         };
-        publish(subject, body);
-        if (!account.isSystem()) {
-            publish(account, subject, body);
-        }
+        publish(accountSubject(account, "RATE_LIMITED"), body);
+        publish(account, RATE_LIMITED, body);
     }
 
     @Override

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Rate limits from claims, over sockets. At one byte a second a large message waits for longer than any test runs. */
 class RateLimitedClientsTest {
     private static final String ONE_BYTE_A_SECOND = "penstock-rate:bytes:1";
+    private static final String ADVISORIES = "$PENSTOCK.ADVISORY.RATE_LIMITED";
     private static final String LARGE = "x".repeat(2000);
 
     @TempDir
@@ -39,7 +40,6 @@ class RateLimitedClientsTest {
     private final NKeyPair account = pair(KeyType.ACCOUNT);
     private final NKeyPair neighbour = pair(KeyType.ACCOUNT);
     private final NKeyPair managementKey = pair(KeyType.ACCOUNT);
-    private final String advisories = "$SYS.ACCOUNT." + account.publicKey() + ".RATE_LIMITED";
     private final List<TestingWire> wires = new ArrayList<>();
     private long issuedAt = TestingOperator.now() - 100;
     private TestingBroker broker;
@@ -145,13 +145,13 @@ class RateLimitedClientsTest {
     @Test
     void aWaitingMessageIsNotRoutedUntilTheLimitIsLifted() throws Exception {
         limit(ONE_BYTE_A_SECOND);
-        TestingWire subscriber = client(account, "data", advisories);
+        TestingWire subscriber = client(account, "data", ADVISORIES);
         TestingWire publisher = client(account);
 
         publisher.publish("data", "reply", LARGE);
         publishNumbers(publisher, 100);
 
-        assertThat(subscriber.message().subject()).isEqualTo(advisories);
+        assertThat(subscriber.message().subject()).isEqualTo(ADVISORIES);
         assertThat(subscriber.isQuiet()).isTrue();
         assertThat(stats().delays()).containsOnlyKeys(Rate.BYTES);
         limit();
@@ -163,7 +163,7 @@ class RateLimitedClientsTest {
     @Test
     void losesNothingOfAPublisherThatClosesWhileItWaits() throws Exception {
         limit(ONE_BYTE_A_SECOND);
-        TestingWire subscriber = client(account, "data", advisories);
+        TestingWire subscriber = client(account, "data", ADVISORIES);
         TestingWire publisher = client(account);
         // Unread input, such as the INFO behind the first PONG, would turn the close into a reset.
         publisher.flush();
@@ -172,7 +172,7 @@ class RateLimitedClientsTest {
         publishNumbers(publisher, 100);
         publisher.close();
 
-        assertThat(subscriber.message().subject()).isEqualTo(advisories);
+        assertThat(subscriber.message().subject()).isEqualTo(ADVISORIES);
         limit("penstock-rate:bytes:2000");
         assertThat(subscriber.message().payload()).isEqualTo(LARGE);
         expectNumbers(subscriber, 100);
@@ -181,8 +181,8 @@ class RateLimitedClientsTest {
     @Test
     void aNewLimitReachesOpenConnectionsAndOnlyTheAccountAndTheOperatorHearOfIt() throws Exception {
         limit();
-        TestingWire own = client(account, advisories);
-        TestingWire other = client(neighbour, ">", advisories);
+        TestingWire own = client(account, ADVISORIES);
+        TestingWire other = client(neighbour, ">", ADVISORIES);
         TestingWire watcher = kept(operator.dialSystem(broker.port()));
         watcher.send("SUB $SYS.ACCOUNT.*.RATE_LIMITED 1");
         watcher.flush();
@@ -207,9 +207,9 @@ class RateLimitedClientsTest {
     @Test
     void anAccountAboveItsRateHoldsUpNeitherOthersNorManagementNorItsOwnAcks() throws Exception {
         limit(ONE_BYTE_A_SECOND);
-        TestingWire subscriber = client(account, "data", "$JS.ACK.>", advisories);
+        TestingWire subscriber = client(account, "data", "$JS.ACK.>", ADVISORIES);
         client(account).publish("data", "", LARGE);
-        assertThat(subscriber.message().subject()).isEqualTo(advisories);
+        assertThat(subscriber.message().subject()).isEqualTo(ADVISORIES);
 
         TestingWire other = client(neighbour, "data");
         other.publish("data", "", LARGE);
@@ -223,7 +223,7 @@ class RateLimitedClientsTest {
     @Test
     void aUsersRateCoversItsNewConnectionsAndSparesOtherUsers() throws Exception {
         limit();
-        TestingWire subscriber = client(account, "data", advisories);
+        TestingWire subscriber = client(account, "data", ADVISORIES);
         NKeyPair user = pair(KeyType.USER);
         dial(account, user, ONE_BYTE_A_SECOND).publish("data", "", LARGE);
         assertThat(json(subscriber.message()).get("scope").asText()).isEqualTo("user");
@@ -240,7 +240,7 @@ class RateLimitedClientsTest {
     @Test
     void aMappingDoesNotHideAnApiCall() throws Exception {
         limit("penstock-rate:api_calls:1");
-        TestingWire subscriber = client(account, advisories);
+        TestingWire subscriber = client(account, ADVISORIES);
 
         client(account).send("PUB alias 0\r\n\r\n".repeat(200) + "PING");
 
