@@ -24,6 +24,7 @@ import io.penstock.jetstream.node.PlacementGroups;
 import io.penstock.jetstream.node.Scrubber;
 import io.penstock.jetstream.repair.RepairCounts;
 import io.penstock.storage.StorageException;
+import io.penstock.storage.cache.IndexMemory;
 import io.penstock.storage.store.StoreDirectory;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -187,6 +188,12 @@ public final class JetStream implements AutoCloseable {
     /** What JetStream holds of the heap. Never waits. */
     public MemoryLedger memory() {
         return hosts.accounts().memory();
+    }
+
+    /** Bytes of heap that cached index pages and the tables of recent subjects take. Never waits. */
+    public long indexBytes() {
+        IndexMemory index = storage.storeOptions.indexMemory();
+        return index.pages().bytes() + index.tables().bytes();
     }
 
     private static <T> T await(CompletableFuture<T> answer, T otherwise) {

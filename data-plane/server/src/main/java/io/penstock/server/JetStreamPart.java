@@ -95,6 +95,7 @@ final class JetStreamPart implements JetStreamSource {
             Disk disk = EncryptedDisk.of(new FailStopDisk(plain.disk()), plain.storeDirectory(), keys);
             JetStreamOptions own = plain.toBuilder()
                     .disk(disk)
+                    .latencies(latencies.recorders())
                     .systemAccount(broker.accounts().system().name())
                     .meteringAccount(
                             options.metering() == null ? "" : options.metering().account())
@@ -164,6 +165,7 @@ final class JetStreamPart implements JetStreamSource {
         log.info("  Strict:          " + options.strict());
         log.info("  Max Memory:      " + size(options.maxMemory()));
         log.info("  Max Storage:     " + size(options.maxStorage()));
+        log.info("  Loops:           " + options.loops());
         log.info("  Store Directory: \"" + options.storeDirectory() + "\"");
         log.info("  Sync:            "
                 + (options.syncAlways()
@@ -177,6 +179,10 @@ final class JetStreamPart implements JetStreamSource {
         }
         log.info("  API Level:       " + ServerIdentity.API_LEVEL);
         log.info("-------------------------------------------");
+        if (options.maxMemory() > options.memoryBudget()) {
+            log.warn("max_mem is above the " + size(options.memoryBudget()) + " of heap that JetStream has:"
+                    + " memory streams are refused messages before they reach it");
+        }
     }
 
     private static String size(long bytes) {
@@ -196,7 +202,13 @@ final class JetStreamPart implements JetStreamSource {
         JetStreamSettings settings = options.jetStream();
         Path parent = StoreLocation.parent(settings);
         Path directory = StoreLocation.directory(settings);
-        return JetStreamOptions.builder(directory, identity.name())
+        JetStreamOptions.Builder builder = JetStreamOptions.builder(directory, identity.name());
+        return builder.loops(
+                        settings.loops() > 0
+                                ? settings.loops()
+                                : memory.loops(builder.build().loops()))
+                .memoryBudget(memory.jetStream())
+                .indexBytes(memory.index())
                 .domain(settings.domain() == null ? "" : settings.domain())
                 .syncAlways(settings.syncAlways())
                 .syncIntervalNanos(Math.max(settings.syncInterval().toNanos(), 1))
@@ -528,6 +540,11 @@ final class JetStreamPart implements JetStreamSource {
     }
 
     @Override
+    public Memory memory() {
+        return new Memory(jetStream.memory(), jetStream.options().indexBytes(), jetStream.indexBytes());
+    }
+
+    @Override
     public LatencyHistograms latencies() {
         return latencies;
     }
@@ -539,7 +556,7 @@ final class JetStreamPart implements JetStreamSource {
 
     @Override
     public List<StreamFigures> streams() {
-        return jetStream.stats().accounts().stream()
+        return jetStream.streamStats().accounts().stream()
                 .flatMap(account -> account.streams().stream()
                         .map(stream -> new StreamFigures(
                                 account.name(),

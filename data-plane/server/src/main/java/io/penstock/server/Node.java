@@ -501,6 +501,7 @@ final class Node implements Source {
         ServerOptions.Logging logging = options.logging();
         MemoryPlan memory = MemoryPlan.ofThisProcess();
         return options.broker().toBuilder()
+                .eventLoops(memory.loops(Runtime.getRuntime().availableProcessors()))
                 .maxPendingMemory(memory.pendingOutput())
                 .maxSubscriptionMemory(memory.subscriptions())
                 .maxInputMemory(memory.input())

@@ -196,6 +196,7 @@ record Reload(List<String> changes, boolean auth) {
             throw new ConfigException(null, REFUSED + "JetStreamKey, JetStreamOldKey or JetStreamCipher");
         }
         requireSame("JetStreamUniqueTag", old.uniqueTag(), next.uniqueTag());
+        requireSame("JetStreamLoops", old.loops(), next.loops());
         requireSame("NoJetStreamStrict", !old.strict(), !next.strict());
         requireSame("SyncAlways", old.syncAlways(), next.syncAlways());
         requireSame("SyncInterval", Durations.format(old.syncInterval()), Durations.format(next.syncInterval()));

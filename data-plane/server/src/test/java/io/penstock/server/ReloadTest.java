@@ -62,6 +62,17 @@ class ReloadTest {
     }
 
     @Test
+    void readsTheNumberOfLoopsAndKeepsIt() throws Exception {
+        assertThat(options("jetstream { loops: 5 }").jetStream().loops()).isEqualTo(5);
+        for (String wrong : new String[] {"0", "65", "1.5", "auto"}) {
+            assertThatThrownBy(() -> options("jetstream { loops: " + wrong + " }"))
+                    .hasMessageContaining("loops must be a whole number from 1 to 64");
+        }
+        assertThatThrownBy(() -> between("jetstream { loops: 2 }", "jetstream { loops: 3 }"))
+                .hasMessage("config reload not supported for JetStreamLoops: old=2, new=3");
+    }
+
+    @Test
     void carriesChangedUsers() throws Exception {
         Reload reload = between(
                 "accounts { A { users: [ {user: a, password: p} ] } }",

@@ -44,7 +44,7 @@ public final class NodeStorage {
     public final int setAside;
 
     /** One for the node, since its stores share the index cache. */
-    private final StoreOptions storeOptions;
+    public final StoreOptions storeOptions;
 
     private final GroupHosts hosts;
     private final List<SoloStorage> solos = new ArrayList<>();

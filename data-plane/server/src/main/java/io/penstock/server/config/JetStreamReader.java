@@ -1,5 +1,6 @@
 package io.penstock.server.config;
 
+import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.server.config.syntax.ConfigException;
 import io.penstock.server.config.syntax.ConfigValue;
 import io.penstock.server.config.value.BlockReader;
@@ -54,6 +55,7 @@ final class JetStreamReader extends BlockReader {
             case "domain" -> draft.domain = domain(value);
             case "unique_tag" ->
                 draft.uniqueTag = Values.lower(Values.text(value).trim());
+            case "loops" -> draft.loops = loops(value);
             case "max_buffered_size" -> draft.bufferedBytes = size(key, value, draft.bufferedBytes);
             case "max_buffered_msgs" -> draft.bufferedMessages = Values.small(key, value);
             case "request_queue_limit" -> draft.requests = Values.whole(value);
@@ -115,6 +117,18 @@ final class JetStreamReader extends BlockReader {
             default ->
                 throw new ConfigException(value.position(), "Unknown cipher type: \"" + Values.text(value) + "\"");
         };
+    }
+
+    private static int loops(ConfigValue value) throws ConfigException {
+        if (value instanceof ConfigValue.Whole loops
+                && loops.value() >= 1
+                && loops.value() <= JetStreamOptions.MAX_LOOPS) {
+            return (int) loops.value();
+        }
+        throw new ConfigException(
+                value.position(),
+                "loops must be a whole number from 1 to " + JetStreamOptions.MAX_LOOPS
+                        + "; leave it out to go by the cores");
     }
 
     private static String domain(ConfigValue value) throws ConfigException {
@@ -191,6 +205,7 @@ final class JetStreamReader extends BlockReader {
         boolean syncAlways = true;
         Duration syncInterval = JetStreamSettings.DEFAULT_SYNC_INTERVAL;
         String uniqueTag;
+        int loops;
         int maxAckPending;
         int maxHaAssets;
         int maxRequestBatch;
@@ -228,6 +243,7 @@ final class JetStreamReader extends BlockReader {
                     syncAlways,
                     syncInterval,
                     uniqueTag,
+                    loops,
                     new JetStreamSettings.Limits(
                             maxAckPending, maxHaAssets, maxRequestBatch, duplicateWindow, defaultMaxConsumers),
                     new JetStreamSettings.Batches(batchPerStream, batchTotal, batchMessages, batchTimeout),

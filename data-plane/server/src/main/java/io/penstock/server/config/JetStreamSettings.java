@@ -18,6 +18,7 @@ import java.time.Duration;
  * @param syncAlways whether a publish is acknowledged only when it is on disk; on unless {@code sync_interval} is set
  * @param syncInterval longest time data waits for the disk when not {@code syncAlways}
  * @param uniqueTag or null
+ * @param loops threads that run streams and consumers; 0 takes their number from the cores
  * @param encryption of everything in the store
  */
 public record JetStreamSettings(
@@ -29,6 +30,7 @@ public record JetStreamSettings(
         boolean syncAlways,
         Duration syncInterval,
         String uniqueTag,
+        int loops,
         Limits limits,
         Batches batches,
         Queues queues,

@@ -19,6 +19,8 @@ public record MemoryPlan(long limit, long heap, long direct) {
     /** Caches and buffers get a larger share of this much heap than of the rest. */
     private static final long SMALL_HEAP = 256 * MIB;
 
+    private static final long HEAP_PER_LOOP = 64 * MIB;
+
     public static MemoryPlan ofThisProcess() {
         return new MemoryPlan(
                 Long.getLong("penstock.memoryLimit", 0),
@@ -54,6 +56,11 @@ public record MemoryPlan(long limit, long heap, long direct) {
     /** The {@code max_mem} of a configuration that sets none. */
     public long memoryStreams() {
         return jetStream() / 4 * 3;
+    }
+
+    /** Each loop keeps buffers of a few MiB, so a small heap on many cores gets fewer loops than {@code wanted}. */
+    public int loops(int wanted) {
+        return (int) Math.min(wanted, Math.max(4, heap / HEAP_PER_LOOP));
     }
 
     /** Why the process may outgrow its limit, or null. */

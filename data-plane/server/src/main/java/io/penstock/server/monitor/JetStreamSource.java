@@ -2,6 +2,7 @@ package io.penstock.server.monitor;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.StorageFigures;
+import io.penstock.jetstream.account.MemoryLedger;
 import io.penstock.server.metrics.LatencyHistograms;
 import java.util.List;
 
@@ -71,6 +72,11 @@ public interface JetStreamSource {
             long apiErrors) {}
 
     LatencyHistograms latencies();
+
+    Memory memory();
+
+    /** JetStream's use of the heap; sizes in bytes. */
+    record Memory(MemoryLedger ledger, long indexBudget, long indexUsed) {}
 
     /** How the files fare. */
     StorageFigures storage();

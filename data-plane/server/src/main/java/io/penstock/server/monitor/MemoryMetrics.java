@@ -5,6 +5,7 @@ import io.penstock.broker.Broker;
 import io.penstock.broker.memory.AccountMemory;
 import io.penstock.broker.memory.MemoryKind;
 import io.penstock.broker.memory.MemoryStats;
+import io.penstock.jetstream.account.MemoryLedger;
 import io.penstock.server.memory.MemoryPlan;
 import io.penstock.server.metrics.Scrape;
 
@@ -50,6 +51,14 @@ final class MemoryMetrics {
                     memory.subscriptions().held());
             held(account.name(), name(MemoryKind.PLANS), memory.plans().held());
         }
+    }
+
+    void jetStream(JetStreamSource.Memory memory) {
+        MemoryLedger ledger = memory.ledger();
+        budget("jetstream", ledger.budget(), ledger.used());
+        refusals("jetstream", ledger.refusals());
+        ledger.byAccount().forEach((account, bytes) -> held(account, "jetstream", bytes));
+        budget("index", memory.indexBudget(), memory.indexUsed());
     }
 
     private static String name(MemoryKind kind) {

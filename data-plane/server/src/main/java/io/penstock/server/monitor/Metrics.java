@@ -155,6 +155,7 @@ final class Metrics {
         counter("penstock_jetstream_api_requests", "Requests to the API.", totals.apiTotal());
         counter("penstock_jetstream_api_errors", "Requests to the API that failed.", totals.apiErrors());
         storage(jetStream.storage());
+        memory.jetStream(jetStream.memory());
         jetStream.latencies().addTo(scrape);
         for (JetStreamSource.StreamFigures stream : jetStream.streams()) {
             String[] labels = {"account", stream.account(), "stream", stream.name()};

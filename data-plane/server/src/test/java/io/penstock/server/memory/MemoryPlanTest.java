@@ -20,6 +20,13 @@ class MemoryPlanTest {
     }
 
     @Test
+    void aSmallHeapGetsFewLoops() {
+        assertThat(new MemoryPlan(0, 256 * MIB, 0).loops(64)).isEqualTo(4);
+        assertThat(new MemoryPlan(0, 256 * MIB, 0).loops(2)).isEqualTo(2);
+        assertThat(new MemoryPlan(0, 4096 * MIB, 0).loops(64)).isEqualTo(64);
+    }
+
+    @Test
     void warnsWhenTheProcessCanOutgrowItsLimit() {
         assertThat(new MemoryPlan(512 * MIB, 256 * MIB, 80 * MIB).warning()).isNull();
         assertThat(new MemoryPlan(0, 4096 * MIB, 4096 * MIB).warning()).isNull();

@@ -1,0 +1,42 @@
+package io.penstock.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the server hands to JetStream comes back in the log and the metrics of a real process. */
+@Tag("wire")
+class JetStreamMetricsWireTest {
+    @TempDir
+    Path directory;
+
+    @Test
+    void showsLoopsLatenciesAndMemory() throws Exception {
+        String configuration = """
+                http: "127.0.0.1:-1"
+                jetstream { store_dir: "%s", loops: 5, max_mem: 100TB }
+                """.formatted(directory);
+        try (TestingNode node = TestingProgram.OURS.start(directory, configuration);
+                TestingNode.Client client = node.connect("")) {
+            assertThat(client.request("$JS.API.STREAM.CREATE.S", "{\"name\":\"S\"}"))
+                    .doesNotContain("error");
+            assertThat(client.request("S", "hello")).contains("\"seq\":1");
+
+            assertThat(node.log()).contains("Memory: ", "Loops:           5", "max_mem is above");
+            Awaitility.await()
+                    .atMost(Duration.ofSeconds(60))
+                    .untilAsserted(() -> assertThat(node.get("metrics").body())
+                            .containsPattern("penstock_jetstream_api_request_seconds_count [1-9]")
+                            .containsPattern("penstock_jetstream_loop_turn_seconds_count [1-9]")
+                            .containsPattern("penstock_journal_sync_seconds_count [1-9]")
+                            .containsPattern("penstock_memory_budget_bytes\\{budget=\"index\"} [1-9]")
+                            .containsPattern(
+                                    "penstock_account_memory_bytes\\{account=\".G\",budget=\"jetstream\"} [1-9]"));
+        }
+    }
+}
