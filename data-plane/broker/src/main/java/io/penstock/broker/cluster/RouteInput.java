@@ -2,9 +2,9 @@ package io.penstock.broker.cluster;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.DecoderException;
 import io.penstock.broker.route.RouteParser;
 import io.penstock.broker.transport.InputHandler;
-import org.bouncycastle.util.encoders.DecoderException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

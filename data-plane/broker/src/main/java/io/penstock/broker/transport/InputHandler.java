@@ -6,6 +6,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.handler.codec.DecoderException;
 import io.netty.util.ReferenceCountUtil;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.internal.ReadPause;
@@ -13,7 +14,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.bouncycastle.util.encoders.DecoderException;
 
 /**
  * The end of a pipeline: has what was read parsed, and flushes all receivers when the connection's turn ends. Parsing can

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jctools.queues.MpscUnboundedArrayQueue;
 
 /**
- * An event loop with its connections. Reading one connection, emptying the inbox and writing to sockets each happen in
+ * An event loop with its connections. Reading one connection and writing to sockets each happen in
  * turns of limited length, between which the loop polls its sockets.
  *
  * <p>Other lanes leave transfers in the inbox and wake the loop once for a batch. Publishers that fill the inbox faster
@@ -215,28 +215,30 @@ public final class LoopLane extends Lane {
 
     private void drain() {
         inBurst = true;
-        now = System.nanoTime();
-        long taken = 0;
         try {
-            Transfer transfer;
-            for (int count = 1; (transfer = inbox.poll()) != null; count++) {
-                taken += transfer.size();
-                transfer.connection.outbound.arrived(transfer.size());
-                transfer.connection.take(transfer);
-                if (count % 64 == 0 && System.nanoTime() - now > TURN_NANOS) {
-                    break;
-                }
-            }
+            takeInbox();
             endBurst();
         } finally {
             woken.set(false);
-            if (inboxBytes.addAndGet(-taken) < INBOX_LOW) {
+            if (inboxBytes.get() < INBOX_LOW) {
                 resumePaused();
             }
-            if (!inbox.isEmpty() && woken.compareAndSet(false, true)) {
+            if ((!inbox.isEmpty() || !paused.isEmpty()) && woken.compareAndSet(false, true)) {
                 nextTurn(this::drain);
             }
         }
+    }
+
+    /** Moves the transfers that are in the inbox now to their connections. */
+    void takeInbox() {
+        long taken = 0;
+        Transfer transfer;
+        for (int left = inbox.size(); left > 0 && (transfer = inbox.poll()) != null; left--) {
+            taken += transfer.size();
+            transfer.connection.outbound.arrived(transfer.size());
+            transfer.connection.take(transfer);
+        }
+        inboxBytes.addAndGet(-taken);
     }
 
     boolean isInboxFull() {

@@ -109,6 +109,10 @@ public final class OutboundQueue {
         return underWay.get() + queued.get();
     }
 
+    boolean hasUnderWay() {
+        return underWay.get() > 0;
+    }
+
     /** Another lane sends bytes. */
     void sent(int bytes) {
         underWay.addAndGet(bytes);

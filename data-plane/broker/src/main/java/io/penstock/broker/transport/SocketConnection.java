@@ -181,7 +181,15 @@ public abstract class SocketConnection {
     public void send(byte[] bytes) {
         if (!closing) {
             sending(bytes);
+            collectUnderWay();
             lane.outbox(this).raw(bytes);
+        }
+    }
+
+    /** A PONG or a last word must follow what other loops have handed over, since their publishers were told so. */
+    private void collectUnderWay() {
+        if (outbound.hasUnderWay()) {
+            lane.takeInbox();
         }
     }
 
@@ -351,6 +359,7 @@ public abstract class SocketConnection {
         if (lastWord != null) {
             sending(lastWord);
         }
+        collectUnderWay();
         Outbox own = outboxes[lane.index];
         if (own != null) {
             own.handOver();

@@ -1,0 +1,74 @@
+package io.penstock.broker.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.broker.Broker;
+import io.penstock.broker.memory.MemoryKind;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class ClusterMemoryTest {
+    private static final int MIB = 1024 * 1024;
+
+    @Test
+    void oneAccountCannotFillANodeThroughTheOthers() throws Exception {
+        String subscriptions = IntStream.range(0, 2000)
+                .mapToObj(i -> "SUB s." + i + " " + i + "\r\n")
+                .collect(Collectors.joining());
+        try (TestingNodes nodes = TestingNodes.start(
+                        3,
+                        cluster -> cluster,
+                        broker -> broker.reload(broker.options().toBuilder()
+                                .maxSubscriptionMemory(MIB)
+                                .build()));
+                RawClient first = nodes.get(0).connect("a");
+                RawClient second = nodes.get(1).connect("a");
+                RawClient other = nodes.get(2).connect("b");
+                RawClient sender = nodes.get(0).connect("b")) {
+            assertThat(first.exchange(subscriptions)).startsWith("-ERR 'maximum subscriptions exceeded: ");
+            assertThat(second.exchange(subscriptions)).startsWith("-ERR 'maximum subscriptions exceeded: ");
+
+            // A node that stands alone takes about 1,600 of these.
+            assertThat(nodes.get(0).broker().accounts().find("A").subscriptionCount())
+                    .isBetween(400, 600);
+            other.exchange("SUB b 1\r\n");
+            TestingNodes.awaitInterest(nodes.get(0), "B", "b");
+            sender.publish("b", "hello");
+            assertThat(other.until("hello")).endsWith("MSG b 1 5\r\n");
+        }
+    }
+
+    @Test
+    void aRouteThatTakesNothingIsCutOffAtTheNodesBound() throws Exception {
+        try (TestingNodes nodes = TestingNodes.start(
+                        2,
+                        cluster -> cluster.writeDeadline(Duration.ofMinutes(5)),
+                        broker -> broker.reload(broker.options().toBuilder()
+                                .maxPendingMemory(4 * MIB)
+                                .build()));
+                RawClient publisher = nodes.get(0).connect("a")) {
+            CompletableFuture<Void> stuck = new CompletableFuture<>();
+            nodes.get(1).broker().accounts().find("A").subscribe("flood", null, message -> {
+                stuck.join();
+                return 1;
+            });
+            TestingNodes.awaitInterest(nodes.get(0), "A", "flood");
+            Broker sending = nodes.get(0).broker();
+            try {
+                Traffic.flood(
+                        publisher,
+                        "flood",
+                        60_000,
+                        () -> sending.stats().routes().traffic().slowConsumers() > 0);
+            } finally {
+                stuck.complete(null);
+            }
+
+            assertThat(sending.memory().of(MemoryKind.OUTPUT).evictions()).isPositive();
+            assertThat(publisher.exchange("")).doesNotContain("-ERR");
+        }
+    }
+}
