@@ -49,6 +49,12 @@ public abstract class Block {
         return -1;
     }
 
+    /** Copies the subject numbers of some records from this one on, at least one; answers how many. */
+    public int subjectNumbers(int ordinal, int[] target) {
+        target[0] = subjectNumber(ordinal);
+        return 1;
+    }
+
     /** Differs between any two blocks that number their subjects. */
     public long numbering() {
         return 0;

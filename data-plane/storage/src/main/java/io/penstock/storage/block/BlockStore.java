@@ -284,7 +284,7 @@ public abstract class BlockStore implements StreamStore {
         // Whatever may read a file comes first, so that a failure changes nothing.
         long size = block.sizeAt(ordinal);
         long newFirst = sequence != first ? first : messages == 1 ? last + 1 : blocks.nextLive(sequence + 1);
-        Subject subject = subjectAt(block, ordinal);
+        Subject subject = subjectAt(block, ordinal, sequence);
         long previous =
                 subject != null && subject.needsPrevious(sequence) ? search.lastOf(subject, 0, sequence - 1) : 0;
         if (erase) {
@@ -306,9 +306,12 @@ public abstract class BlockStore implements StreamStore {
         return true;
     }
 
-    private Subject subjectAt(Block block, int ordinal) {
-        String recent = subjects.recentName();
-        String name = recent != null && block.hasSubject(ordinal, recent) ? recent : block.subjectAt(ordinal);
+    private Subject subjectAt(Block block, int ordinal, long sequence) {
+        Subject recent = subjects.recent();
+        if (recent != null && (recent.beginsOrEndsWith(sequence) || block.hasSubject(ordinal, recent.name()))) {
+            return recent.messages() == 0 ? null : recent;
+        }
+        String name = block.subjectAt(ordinal);
         return name == null ? null : subjects.get(name);
     }
 

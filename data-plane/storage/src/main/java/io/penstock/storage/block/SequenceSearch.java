@@ -141,10 +141,9 @@ final class SequenceSearch {
         for (int at = blocks.placeFrom(from); at < blocks.size() && blocks.get(at).base <= to; at++) {
             Block block = blocks.get(at);
             int end = block.end(to);
-            for (int i = block.nextLive(block.ceiling(from)); i < end; i = block.nextLive(i + 1)) {
-                if (wanted.matches(block, i)) {
-                    return block.sequenceAt(i);
-                }
+            int found = wanted.next(block, block.ceiling(from), end);
+            if (found < end) {
+                return block.sequenceAt(found);
             }
         }
         return 0;
@@ -269,8 +268,8 @@ final class SequenceSearch {
         for (int at = blocks.placeFrom(from); from <= to && at < blocks.size() && blocks.get(at).base <= to; at++) {
             Block block = blocks.get(at);
             int end = block.end(to);
-            for (int i = block.nextLive(block.ceiling(from)); i < end; i = block.nextLive(i + 1)) {
-                if (wanted.matches(block, i) && (!lastOnly || isLastOfSubject(block, i))) {
+            for (int i = wanted.next(block, block.ceiling(from), end); i < end; i = wanted.next(block, i + 1, end)) {
+                if (!lastOnly || isLastOfSubject(block, i)) {
                     sum++;
                 }
             }

@@ -14,6 +14,8 @@ final class SubjectMatcher {
     /** Subjects read before the answers are worth their memory. */
     private static final int FEW = 64;
 
+    private static final int MISSES_BEFORE_SKIPPING = 16;
+    private static final int NUMBERS_AT_ONCE = 256;
     private static final byte NO = 1;
     private static final byte YES = 2;
 
@@ -21,11 +23,17 @@ final class SubjectMatcher {
     private String name;
     private byte[] answers = {};
 
+    /** Null until there are answers. */
+    private int[] numbers;
+
     /** Answers at and above this number are all unknown. */
     private int answered;
 
     private long numbering;
     private int read;
+
+    /** Whether the last answer was a remembered one. */
+    private boolean remembered;
 
     SubjectMatcher of(SubjectFilter wanted) {
         if (wanted != filter) {
@@ -52,7 +60,43 @@ final class SubjectMatcher {
     }
 
     long memoryBytes() {
-        return answers.length;
+        return answers.length + (numbers == null ? 0 : 4L * numbers.length);
+    }
+
+    /** The first live record from {@code from} on that matches; {@code end} when there is none below that. */
+    int next(Block block, int from, int end) {
+        int ordinal = block.nextLive(from);
+        int misses = 0;
+        while (ordinal < end && !matches(block, ordinal)) {
+            ordinal++;
+            if (remembered && ++misses >= MISSES_BEFORE_SKIPPING) {
+                int before = ordinal;
+                ordinal = skipKnownMisses(block, ordinal, end);
+                misses = ordinal - before;
+            }
+            ordinal = block.nextLive(ordinal);
+        }
+        return Math.min(ordinal, end);
+    }
+
+    /** Passes records whose subjects are known not to match, many at a time. */
+    private int skipKnownMisses(Block block, int from, int end) {
+        if (from >= end) {
+            return from;
+        }
+        if (numbers == null) {
+            numbers = new int[NUMBERS_AT_ONCE];
+        }
+        int count = block.subjectNumbers(from, numbers);
+        int known = numbering == block.numbering() ? answered : 0;
+        int skipped = 0;
+        while (skipped < count
+                && numbers[skipped] >= 0
+                && numbers[skipped] < known
+                && answers[numbers[skipped]] == NO) {
+            skipped++;
+        }
+        return from + skipped;
     }
 
     boolean matches(Block block, int ordinal) {
@@ -61,7 +105,8 @@ final class SubjectMatcher {
             numbering = block.numbering();
             forget();
         }
-        if (number >= 0 && number < answered && answers[number] != 0) {
+        remembered = number >= 0 && number < answered && answers[number] != 0;
+        if (remembered) {
             return answers[number] == YES;
         }
         boolean matches = name != null ? block.hasSubject(ordinal, name) : matches(block.subjectAt(ordinal));

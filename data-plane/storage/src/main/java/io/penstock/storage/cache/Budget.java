@@ -30,6 +30,10 @@ public final class Budget {
         return held > 0 && exceeded() && 2 * held * holders.get() >= bytes.get();
     }
 
+    public long mostBytes() {
+        return mostBytes;
+    }
+
     public long bytes() {
         return bytes.get();
     }

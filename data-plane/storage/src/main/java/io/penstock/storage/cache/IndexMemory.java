@@ -22,7 +22,7 @@ public final class IndexMemory {
     private final Executor merger;
     private final PageCache pages;
     private final Budget tables;
-    private final Budget tails;
+    private final Budget activeSegments;
     private final Budget windows;
     private final AtomicLong runNumbers = new AtomicLong();
 
@@ -48,7 +48,7 @@ public final class IndexMemory {
         this.merger = merger;
         this.pages = new PageCache(bytes / 2);
         this.tables = new Budget(bytes / 4);
-        this.tails = new Budget(Math.max(FEWEST_BUFFER_BYTES, bytes / 8));
+        this.activeSegments = new Budget(Math.max(FEWEST_BUFFER_BYTES, bytes / 8));
         this.windows = new Budget(Math.max(FEWEST_BUFFER_BYTES, bytes / 8));
     }
 
@@ -90,9 +90,9 @@ public final class IndexMemory {
         return tables;
     }
 
-    /** The newest bytes of streams, as of their last checkpoints. */
-    public Budget tails() {
-        return tails;
+    /** Large tail buffers and indexes of the segments being written, as of each stream's last checkpoint. */
+    public Budget activeSegments() {
+        return activeSegments;
     }
 
     /** Buffers for reading ahead. */

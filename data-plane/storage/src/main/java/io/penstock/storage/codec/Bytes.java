@@ -30,10 +30,9 @@ public final class Bytes {
     }
 
     /** Writes a string whose characters are bytes. */
+    @SuppressWarnings("deprecation") // It takes the low byte of each character, which is what is wanted.
     public static void putString(byte[] bytes, int at, String value) {
-        for (int i = 0; i < value.length(); i++) {
-            bytes[at + i] = (byte) value.charAt(i);
-        }
+        value.getBytes(0, value.length(), bytes, at);
     }
 
     /** Whether these bytes are the string's characters. Compares from the end, where subjects tend to differ. */

@@ -97,7 +97,7 @@ public final class FileDisk implements Disk {
     }
 
     private static final class ChannelFile implements DiskFile {
-        private static final int MOST_HEAP_BYTES = 512 << 10;
+        private static final int MOST_HEAP_BYTES = 256 << 10;
 
         private final FileChannel channel;
 

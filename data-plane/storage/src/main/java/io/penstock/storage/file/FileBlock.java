@@ -30,7 +30,7 @@ final class FileBlock extends Block {
     static final int MAX_LENGTH = 1 << 30;
 
     /** A segment is sealed when its index reaches this size, which bounds the index in memory and in the manifest. */
-    static final int MOST_INDEX_BYTES = 2 << 20;
+    static final int MOST_INDEX_BYTES = 1536 << 10;
 
     /** A record above this size goes between its array and the file without a buffer. */
     private static final int LARGE_RECORD = ReadWindows.WINDOW_BYTES;
@@ -293,6 +293,15 @@ final class FileBlock extends Block {
     }
 
     @Override
+    public int subjectNumbers(int ordinal, int[] target) {
+        try {
+            return index.subjectNumbers(ordinal, target);
+        } catch (UnreadableIndexException e) {
+            return recover(e).subjectNumbers(ordinal, target);
+        }
+    }
+
+    @Override
     public String subjectAt(int ordinal) {
         try {
             return index.subject(ordinal);
@@ -334,13 +343,19 @@ final class FileBlock extends Block {
         return location(ordinal) >>> 1;
     }
 
+    /** Where a record ends. */
+    private int endOf(int ordinal) {
+        return ordinal + 1 < count ? position(ordinal + 1) : length;
+    }
+
     private int recordLength(int ordinal) {
-        return (ordinal + 1 < count ? position(ordinal + 1) : length) - position(ordinal);
+        return endOf(ordinal) - position(ordinal);
     }
 
     @Override
     public long sizeAt(int ordinal) {
-        return sizeOf(recordLength(ordinal), (location(ordinal) & 1) != 0);
+        int location = location(ordinal);
+        return sizeOf(endOf(ordinal) - (location >>> 1), (location & 1) != 0);
     }
 
     static long sizeOf(int recordLength, boolean headers) {
@@ -376,13 +391,13 @@ final class FileBlock extends Block {
         if (memory != null && memory.holds(position)) {
             return RecordFormat.message(memory.bytesAt(position), memory.offset(position));
         }
-        int size = recordLength(ordinal);
+        int size = endOf(ordinal) - position;
         StoredMessage large =
                 size > LARGE_RECORD && !context.windows.has(this, position, size) ? readLarge(ordinal) : null;
         if (large != null) {
             return large;
         }
-        int at = readSound(ordinal);
+        int at = requireSound(ordinal, read(ordinal, position, size));
         byte[] bytes = context.windows.bytes();
         // After a crash the file may have an erasure that the log has yet to bring again.
         String subject = RecordFormat.erased(bytes, at) ? subjectAt(ordinal) : null;
@@ -410,9 +425,13 @@ final class FileBlock extends Block {
         return isInTail(ordinal) || context.windows.has(this, position(ordinal), recordLength(ordinal));
     }
 
-    /** Reads a record from the file and verifies it; answers its offset in the window. */
-    int readSound(int ordinal) {
-        int at = read(ordinal);
+    /** Reads a record from the file and verifies it. */
+    void verify(int ordinal) {
+        requireSound(ordinal, read(ordinal));
+    }
+
+    /** Passes on the outcome of a read when it is an offset, and reports damage otherwise. */
+    private int requireSound(int ordinal, int at) {
         if (at >= 0) {
             return at;
         }
@@ -430,13 +449,16 @@ final class FileBlock extends Block {
 
     /** The record's offset in the window, or {@link #MISMATCH} or {@link #CUT}. */
     private int read(int ordinal) {
-        int size = recordLength(ordinal);
+        return read(ordinal, position(ordinal), recordLength(ordinal));
+    }
+
+    private int read(int ordinal, int position, int size) {
+        long sequence = sequenceAt(ordinal);
         try {
-            int at = context.windows.read(this, position(ordinal), size);
+            int at = context.windows.read(this, position, size);
             store.readFailures.succeeded(this, ordinal);
             byte[] bytes = context.windows.bytes();
-            boolean sound =
-                    RecordFormat.sound(bytes, at, size, crc) && RecordFormat.sequence(bytes, at) == sequenceAt(ordinal);
+            boolean sound = RecordFormat.sound(bytes, at, size, crc) && RecordFormat.sequence(bytes, at) == sequence;
             return sound ? at : MISMATCH;
         } catch (EOFException | NoSuchFileException e) {
             return CUT;

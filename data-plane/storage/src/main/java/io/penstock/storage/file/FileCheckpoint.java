@@ -99,10 +99,11 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
         packings = chosen;
     }
 
-    /** Whether it left copies behind that the next checkpoint is to make known, so that what they replace can go. */
-    boolean packed() {
+    /** Whether it left copies or index files behind that the next checkpoint puts in use, so that what they replace can go. */
+    boolean needsSettling() {
         return progress == Progress.DONE
-                && (packings.stream().anyMatch(Compaction::copied)
+                && (indexed.stream().anyMatch(each -> each.after != each.before)
+                        || packings.stream().anyMatch(Compaction::copied)
                         || compactions.stream().anyMatch(Compaction::packed));
     }
 

@@ -30,6 +30,8 @@ public final class FileStreamStore extends BlockStore {
     /** Bytes the disk may refuse before appending fails; the log should have stopped long before. */
     private static final int MAX_UNFLUSHED = 64 << 20;
 
+    private static final int LARGE_INDEX_BYTES = 128 << 10;
+
     /** Heap of a file store beyond that of any store, roughly. */
     private static final int OBJECT_BYTES = 1024;
 
@@ -90,8 +92,8 @@ public final class FileStreamStore extends BlockStore {
     /** Null once it was handed out or a checkpoint has begun: it may be large. */
     private byte[] attachment = {};
 
-    /** Bytes of the tail buffer that the node's budget knows of. */
-    private long chargedTail;
+    /** Bytes of the active segment that the node's budget knows of. */
+    private long chargedActive;
 
     /** Written by the thread that writes checkpoints. */
     volatile long checkpointIndex;
@@ -138,6 +140,11 @@ public final class FileStreamStore extends BlockStore {
             releaseBlocks();
             throw e;
         }
+    }
+
+    /** Makes the subject index durable for the checkpoint that the store was opened from; nothing has changed since. */
+    void writeSubjects() throws IOException {
+        subjects.freeze(stamp(checkpointIndex)).write();
     }
 
     private RunList.Stamp stamp(long appliedIndex) {
@@ -231,7 +238,10 @@ public final class FileStreamStore extends BlockStore {
                 && (active.length + (long) size > context.options.segmentBytes()
                         || active.index().encodedBytes() >= FileBlock.MOST_INDEX_BYTES
                         || sequence - active.base >= Block.MAX_SPAN)) {
-            seal();
+            FileBlock sealed = seal();
+            if (sealed != null && sealed.unflushed() == 0) {
+                sealed.writeIndex();
+            }
         }
         if (active == null) {
             active = new FileBlock(this, context, directory, nextBlock++, sequence, false);
@@ -243,17 +253,20 @@ public final class FileStreamStore extends BlockStore {
         return active;
     }
 
-    private void seal() {
+    /** Ends the active segment; answers it, or null when nothing in it is held. */
+    private FileBlock seal() {
         FileBlock sealing = active;
         sealing.flush();
         sealing.sealed = true;
         active = null;
         if (sealing.live == 0) {
             dropped(blocks.removeLast());
-        } else if (sealing.unflushed() == 0) {
-            sealing.tail = null;
-            sealing.writeIndex();
+            return null;
         }
+        if (sealing.unflushed() == 0) {
+            sealing.tail = null;
+        }
+        return sealing;
     }
 
     @Override
@@ -370,7 +383,7 @@ public final class FileStreamStore extends BlockStore {
         return super.dirty()
                 || packingLeft
                 || subjects.needsCheckpoint()
-                || (checkpoint != null && (checkpoint.unfinished() || checkpoint.packed()));
+                || (checkpoint != null && (checkpoint.unfinished() || checkpoint.needsSettling()));
     }
 
     @Override
@@ -389,11 +402,11 @@ public final class FileStreamStore extends BlockStore {
                 throw new StorageException("cannot write " + file.path + " for a checkpoint");
             }
         }
+        trimActive();
         for (Block block : blocks) {
             next.freeze((FileBlock) block);
             blocks.recount(block);
         }
-        trimTail();
         FrozenSubjects frozenSubjects = subjects.freeze(stamp(appliedIndex));
         gone.addAll(frozenSubjects.obsolete());
         List<Compaction> compactions = Compaction.choose(this);
@@ -423,19 +436,30 @@ public final class FileStreamStore extends BlockStore {
         return next;
     }
 
-    /** Keeps a large tail buffer, all of which is written, only while the node's budget has room for it. */
-    private void trimTail() {
-        boolean large = active != null && active.tail.isLarge();
-        chargeTail(large ? active.tail.memoryBytes() : 0);
-        if (large && context.memory.tails().exceeded()) {
-            active.tail = new TailBuffer(context.options.tailBytes(), active.length);
-            chargeTail(0);
+    /**
+     * Gives up the active segment's tail buffer and index when they are large and the node's budget is exceeded, since
+     * the stream may be idle from now on. Everything is flushed.
+     */
+    private void trimActive() {
+        long tailBytes = active != null && active.tail.isLarge() ? active.tail.memoryBytes() : 0;
+        long indexBytes = active == null ? 0 : active.index().memoryBytes();
+        boolean largeIndex = indexBytes > LARGE_INDEX_BYTES;
+        chargeActive(tailBytes + (largeIndex ? indexBytes : 0));
+        if (chargedActive == 0 || !context.memory.activeSegments().exceeded()) {
+            return;
         }
+        if (largeIndex) {
+            // The checkpoint's thread writes the index.
+            seal();
+        } else {
+            active.tail = new TailBuffer(context.options.tailBytes(), active.length);
+        }
+        chargeActive(0);
     }
 
-    private void chargeTail(long now) {
-        context.memory.tails().change(chargedTail, now);
-        chargedTail = now;
+    private void chargeActive(long now) {
+        context.memory.activeSegments().change(chargedActive, now);
+        chargedActive = now;
     }
 
     /** Takes the outcome of the checkpoint before: what it made durable, or what is to be done again. */
@@ -478,7 +502,7 @@ public final class FileStreamStore extends BlockStore {
             for (int i = file.nextLive(0); i < file.count; i = file.nextLive(i + 1)) {
                 if (!file.isInTail(i)) {
                     try {
-                        file.readSound(i);
+                        file.verify(i);
                     } catch (CorruptRecordException e) {
                         damaged++;
                     }
@@ -560,7 +584,7 @@ public final class FileStreamStore extends BlockStore {
     private void releaseBlocks() {
         closed = true;
         subjects.close();
-        chargeTail(0);
+        chargeActive(0);
         for (Block block : blocks) {
             FileBlock file = (FileBlock) block;
             file.release();

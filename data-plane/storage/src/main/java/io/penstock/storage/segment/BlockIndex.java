@@ -34,6 +34,12 @@ public final class BlockIndex implements SegmentIndex {
     /** Slots tried for a subject before it is listed again, so that colliding subjects cost space and not time. */
     private static final int MOST_PROBES = 8;
 
+    /** Bounds the time of a rehash. */
+    private static final int MOST_SLOTS = 1 << 16;
+
+    private static final int NUMBER_BITS = 24;
+    private static final int NUMBER_MASK = (1 << NUMBER_BITS) - 1;
+
     /** The subjects as they are encoded. */
     private byte[] names = {};
 
@@ -49,7 +55,7 @@ public final class BlockIndex implements SegmentIndex {
 
     private int count;
 
-    /** A hash table of subject numbers from 1; null until a record is added. */
+    /** A hash table of subject numbers from 1, each below the low bits of its hash; null until a record is added. */
     private int[] slots;
 
     public int count() {
@@ -77,21 +83,27 @@ public final class BlockIndex implements SegmentIndex {
     }
 
     private int numberOf(String subject) {
-        if (slots == null || 2 * nameCount >= slots.length) {
+        if (slots == null || (2 * nameCount >= slots.length && slots.length < MOST_SLOTS)) {
             rehash();
         }
-        int slot = firstSlot(subject.hashCode());
+        int hash = subject.hashCode();
+        int slot = firstSlot(hash);
         for (int probe = 0; probe < MOST_PROBES; probe++) {
             if (slots[slot] == 0) {
-                slots[slot] = nameCount + 1;
+                slots[slot] = slotValue(hash, nameCount);
                 break;
             }
-            if (nameEquals(slots[slot] - 1, subject)) {
-                return slots[slot] - 1;
+            int number = (slots[slot] & NUMBER_MASK) - 1;
+            if (slots[slot] == slotValue(hash, number) && nameEquals(number, subject)) {
+                return number;
             }
             slot = (slot + 1) & (slots.length - 1);
         }
         return addName(subject);
+    }
+
+    private static int slotValue(int hash, int number) {
+        return hash << NUMBER_BITS | (number + 1);
     }
 
     private int firstSlot(int hash) {
@@ -99,7 +111,7 @@ public final class BlockIndex implements SegmentIndex {
     }
 
     private void rehash() {
-        slots = new int[Math.max(FIRST_CAPACITY, 4 * Integer.highestOneBit(nameCount))];
+        slots = new int[Math.clamp(4L * Integer.highestOneBit(nameCount), FIRST_CAPACITY, MOST_SLOTS)];
         for (int number = 0; number < nameCount; number++) {
             int at = nameOffsets[number] + 4;
             int hash = 0;
@@ -111,7 +123,7 @@ public final class BlockIndex implements SegmentIndex {
             for (int probe = 1; probe < MOST_PROBES && slots[slot] != 0; probe++) {
                 slot = (slot + 1) & (slots.length - 1);
             }
-            slots[slot] = number + 1;
+            slots[slot] = slotValue(hash, number);
         }
     }
 
@@ -165,6 +177,15 @@ public final class BlockIndex implements SegmentIndex {
     @Override
     public int subjectNumber(int ordinal) {
         return records[2 * ordinal + 1] - 1;
+    }
+
+    @Override
+    public int subjectNumbers(int ordinal, int[] target) {
+        int copied = Math.min(target.length, count - ordinal);
+        for (int i = 0; i < copied; i++) {
+            target[i] = subjectNumber(ordinal + i);
+        }
+        return copied;
     }
 
     @Override

@@ -166,6 +166,20 @@ public final class PagedIndex implements SegmentIndex {
     }
 
     @Override
+    public int subjectNumbers(int ordinal, int[] target) {
+        target[0] = subjectNumber(ordinal);
+        int at = layout.recordsAt + ordinal * BlockIndex.RECORD_BYTES + 4;
+        byte[] page = page(at >>> pageBits);
+        int start = inPage(at);
+        int inThisPage = 1 + Math.max(0, page.length - start - 4) / BlockIndex.RECORD_BYTES;
+        int copied = Math.min(inThisPage, Math.min(target.length, layout.count - ordinal));
+        for (int i = 1; i < copied; i++) {
+            target[i] = Bytes.getInt(page, start + i * BlockIndex.RECORD_BYTES) - 1;
+        }
+        return copied;
+    }
+
+    @Override
     public int delta(int ordinal) {
         return layout.deltaSamples == null ? ordinal : intAt(layout.deltasAt() + 4 * ordinal);
     }

@@ -18,6 +18,9 @@ public sealed interface SegmentIndex permits BlockIndex, PagedIndex {
     /** The number of the record's subject within this index; -1 when it is unknown. */
     int subjectNumber(int ordinal);
 
+    /** Copies the subject numbers of some records from this one on, at least one; answers how many. */
+    int subjectNumbers(int ordinal, int[] target);
+
     /** The record's subject; null when it is unknown. */
     default String subject(int ordinal) {
         int number = subjectNumber(ordinal);

@@ -5,6 +5,7 @@ import io.penstock.storage.DamagedCopyException;
 import io.penstock.storage.codec.Bytes;
 import io.penstock.storage.disk.DiskFile;
 import io.penstock.storage.disk.DiskStreams;
+import io.penstock.storage.file.CopiedSubjects;
 import io.penstock.storage.file.StoreContext;
 import io.penstock.storage.segment.Manifest;
 import io.penstock.storage.segment.SegmentFiles;
@@ -67,7 +68,9 @@ final class StreamFetch {
         for (Manifest.BlockEntry block : manifest.blocks()) {
             blocks.add(segment(block));
         }
-        byte[] bytes = manifest.with(blocks).encode();
+        Manifest copied = manifest.with(blocks);
+        CopiedSubjects.build(context, target, copied);
+        byte[] bytes = copied.encode();
         context.disk.writeForced(target.resolve(Manifest.COPY), bytes);
         context.disk.writeForced(target.resolve(Manifest.NAME), bytes);
         context.disk.forceDirectory(target);

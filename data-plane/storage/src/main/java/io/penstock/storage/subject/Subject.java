@@ -89,6 +89,11 @@ public final class Subject {
         return Math.min(last, sequences[2 * range + 1]);
     }
 
+    /** Whether this is known to be the subject's first or last message. */
+    public boolean beginsOrEndsWith(long sequence) {
+        return messages > 0 && (sequence == last || (sequence == first && !firstStale));
+    }
+
     /** Whether removing this message needs a search for the one before it. */
     public boolean needsPrevious(long sequence) {
         return !listed && messages > 1 && sequence == last;

@@ -8,15 +8,22 @@ final class SubjectHash {
 
     static long of(String name, long seed) {
         long hash = seed + name.length();
+        int at = 0;
+        for (; at + Long.BYTES <= name.length(); at += Long.BYTES) {
+            hash = mix(hash ^ (fourAt(name, at) << 32 | fourAt(name, at + 4)));
+        }
         long word = 0;
-        for (int i = 0; i < name.length(); i++) {
-            word = word << 8 | name.charAt(i);
-            if ((i & 7) == 7) {
-                hash = mix(hash ^ word);
-                word = 0;
-            }
+        for (; at < name.length(); at++) {
+            word = word << 8 | name.charAt(at);
         }
         return mix(mix(hash ^ word));
+    }
+
+    private static long fourAt(String name, int at) {
+        return (long) name.charAt(at) << 24
+                | name.charAt(at + 1) << 16
+                | name.charAt(at + 2) << 8
+                | name.charAt(at + 3);
     }
 
     /** Folds the 128-bit product. */

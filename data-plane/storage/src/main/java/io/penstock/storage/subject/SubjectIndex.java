@@ -84,9 +84,9 @@ public final class SubjectIndex {
         return tableNumber;
     }
 
-    /** The name that was looked up last, or null. */
-    public String recentName() {
-        return recent == null ? null : recent.name();
+    /** The subject that was looked up last, or null. */
+    public Subject recent() {
+        return recent;
     }
 
     /** The subject, or null when it has no messages. */

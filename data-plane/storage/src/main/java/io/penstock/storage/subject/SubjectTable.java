@@ -11,6 +11,7 @@ final class SubjectTable {
     private static final int PAGE_BITS = 12;
     private static final int PAGE_BUCKETS = 1 << PAGE_BITS;
     private static final int FIRST_BUCKETS = 4;
+    private static final int BUCKETS_PER_SUBJECT = 2;
     private static final int OBJECT_BYTES = 192;
 
     /** Unknown to tenants, who could otherwise choose subjects that share a bucket. */
@@ -53,7 +54,8 @@ final class SubjectTable {
         link(subject);
         subject.inTable = true;
         subjectBytes += subject.memoryBytes();
-        if (++size > buckets) {
+        size++;
+        while (BUCKETS_PER_SUBJECT * size > buckets) {
             split();
         }
     }
