@@ -285,7 +285,7 @@ final class Compaction {
         int at = store.blocks.indexOf(old.getFirst());
         if (!inPlace(at)) {
             giveUp();
-            store.addGone(files());
+            store.obsolete.add(files());
             mendIndex();
             return;
         }
@@ -295,7 +295,7 @@ final class Compaction {
             // The segments stay as they are, and are chosen again.
             store.context.events.writeFailed(target.path.toString(), e);
             giveUp();
-            store.addGone(files());
+            store.obsolete.add(files());
             return;
         }
         markDeletedSince();

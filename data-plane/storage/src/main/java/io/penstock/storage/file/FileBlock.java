@@ -469,7 +469,7 @@ final class FileBlock extends Block {
 
     @Override
     public void erase(int ordinal) {
-        store.noteErased(sequenceAt(ordinal));
+        store.obsolete.noteErased(sequenceAt(ordinal));
         if (packed) {
             erasing = true;
             erased(ordinal);

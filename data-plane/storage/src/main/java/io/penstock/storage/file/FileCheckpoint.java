@@ -7,7 +7,6 @@ import io.penstock.storage.segment.Manifest;
 import io.penstock.storage.segment.SegmentIndex;
 import io.penstock.storage.subject.FrozenSubjects;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -170,15 +169,7 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
         context.disk.forceDirectory(store.directory);
         store.checkpointIndex = head.appliedIndex();
         store.home.checkpointed(store);
-        for (Path path : gone) {
-            if (context.disk.exists(path)) {
-                if (store.shredding.contains(path)) {
-                    shred(path);
-                }
-                context.disk.delete(path);
-            }
-            store.shredding.remove(path);
-        }
+        store.obsolete.delete(context.disk, gone);
         pack();
     }
 
@@ -191,18 +182,6 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
         }
         if (!packings.isEmpty()) {
             context.disk.forceDirectory(store.directory);
-        }
-    }
-
-    /** Overwrites a compressed segment that held what was erased. */
-    private void shred(Path path) throws IOException {
-        try (DiskFile file = context.disk.open(path)) {
-            byte[] zeros = new byte[64 << 10];
-            long size = file.size();
-            for (long at = 0; at < size; at += zeros.length) {
-                file.writeFully(ByteBuffer.wrap(zeros, 0, (int) Math.min(zeros.length, size - at)), at);
-            }
-            file.force();
         }
     }
 
@@ -258,14 +237,14 @@ final class FileCheckpoint implements StreamStore.Checkpoint {
             return;
         }
         forcing.forEach(block -> block.unforced = true);
-        store.addGone(gone);
+        store.obsolete.add(gone);
         for (Compaction compaction : compactions) {
             compaction.giveUp();
-            store.addGone(compaction.files());
+            store.obsolete.add(compaction.files());
         }
         for (Compaction packing : packings) {
             packing.giveUp();
-            store.addGone(packing.files());
+            store.obsolete.add(packing.files());
         }
     }
 }

@@ -15,10 +15,7 @@ import io.penstock.storage.subject.RunList;
 import io.penstock.storage.subject.SubjectLevels;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 
@@ -57,6 +54,7 @@ public final class FileStreamStore extends BlockStore {
     final long incarnation;
     final Home home;
     final ReadFailures readFailures = new ReadFailures();
+    final ObsoleteFiles obsolete = new ObsoleteFiles();
 
     /** The segment written to, null before the first record. */
     private FileBlock active;
@@ -65,21 +63,6 @@ public final class FileStreamStore extends BlockStore {
     private long nextBlock = 1;
     private long generation;
     private boolean closed;
-
-    /** Files of segments that are gone, to be deleted once a checkpoint without them is durable. */
-    private List<Path> gone = new ArrayList<>();
-
-    /** How many frozen states are being read. */
-    private int readers;
-
-    /** Files that are gone but for those who read a frozen state. */
-    private final List<Path> kept = new ArrayList<>();
-
-    /** Sequences erased while frozen states are read, for those who read them. Read by other threads. */
-    final Set<Long> erasedWhileRead = ConcurrentHashMap.newKeySet();
-
-    /** Compressed files to be overwritten before they go: they held what was erased. Read by other threads. */
-    final Set<Path> shredding = ConcurrentHashMap.newKeySet();
 
     /** Whether segments are compressed once they are sealed. */
     private boolean compresses;
@@ -308,12 +291,7 @@ public final class FileStreamStore extends BlockStore {
         readFailures.dropped(dropping);
         dropping.release();
         context.usedBytes.add(-dropping.fileBytes());
-        if (dropping.erasing) {
-            shredding.add(dropping.path);
-        }
-        List<Path> files = readers > 0 ? kept : gone;
-        files.add(dropping.path);
-        files.add(dropping.indexPath);
+        obsolete.dropped(dropping);
     }
 
     @Override
@@ -324,27 +302,14 @@ public final class FileStreamStore extends BlockStore {
                 throw new StorageException("cannot write " + file.path + " to read it");
             }
         }
-        readers++;
+        obsolete.addReader();
         return new FrozenFiles(this, blocks);
     }
 
     /** A frozen state is not read any more. */
     void release() {
-        if (--readers > 0) {
-            return;
-        }
-        erasedWhileRead.clear();
-        if (!kept.isEmpty()) {
-            gone.addAll(kept);
-            kept.clear();
+        if (obsolete.removeReader()) {
             touch();
-        }
-    }
-
-    /** A message was erased: whoever reads a frozen state leaves it out, whichever file the state has it in. */
-    void noteErased(long sequence) {
-        if (readers > 0) {
-            erasedWhileRead.add(sequence);
         }
     }
 
@@ -408,7 +373,7 @@ public final class FileStreamStore extends BlockStore {
             blocks.recount(block);
         }
         FrozenSubjects frozenSubjects = subjects.freeze(stamp(appliedIndex));
-        gone.addAll(frozenSubjects.obsolete());
+        obsolete.add(frozenSubjects.obsolete());
         List<Compaction> compactions = Compaction.choose(this);
         Packing packing = Packing.choose(this, compactions);
         next.compactions(compactions);
@@ -428,9 +393,8 @@ public final class FileStreamStore extends BlockStore {
                         List.of()),
                 newAttachment,
                 frozenSubjects,
-                gone);
+                obsolete.take());
         attachment = null;
-        gone = new ArrayList<>();
         checkpoint = next;
         clean();
         return next;
@@ -487,10 +451,6 @@ public final class FileStreamStore extends BlockStore {
 
     long takeBlockNumber() {
         return nextBlock++;
-    }
-
-    void addGone(List<Path> files) {
-        gone.addAll(files);
     }
 
     /** Reads every message and verifies it; damage is reported to the listener. Answers how many are damaged. */

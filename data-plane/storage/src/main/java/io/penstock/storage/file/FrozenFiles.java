@@ -107,7 +107,7 @@ final class FrozenFiles implements FrozenMessages {
             if (fits && RecordFormat.sound(window, at, length, crc)) {
                 boolean shown = part.held(ordinal)
                         && !RecordFormat.erased(window, at)
-                        && !store.erasedWhileRead.contains(RecordFormat.sequence(window, at));
+                        && !store.obsolete.wasErased(RecordFormat.sequence(window, at));
                 ordinal++;
                 position += length;
                 return shown ? RecordFormat.message(window, at) : null;
