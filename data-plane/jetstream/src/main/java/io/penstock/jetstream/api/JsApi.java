@@ -14,6 +14,7 @@ import io.penstock.jetstream.api.stream.LeaderRequests;
 import io.penstock.jetstream.api.stream.MessageRequests;
 import io.penstock.jetstream.api.stream.PurgeRequests;
 import io.penstock.jetstream.api.stream.StreamRequests;
+import io.penstock.jetstream.api.stream.SubjectPages;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.backup.Sessions;
 import io.penstock.jetstream.config.JetStreamOptions;
@@ -37,6 +38,7 @@ public final class JsApi implements ApiHandler {
     private static final Logger LOG = LoggerFactory.getLogger(JsApi.class);
 
     private final StreamRequests streams;
+    private final SubjectPages subjects;
     private final PurgeRequests purges;
     private final ConsumerRequests consumers;
     private final ConsumerChanges consumerChanges;
@@ -48,6 +50,7 @@ public final class JsApi implements ApiHandler {
     /** @param sessions the backups and restores of the node */
     public JsApi(JetStreamOptions options, Sessions sessions) {
         streams = new StreamRequests(options);
+        subjects = new SubjectPages(options);
         purges = new PurgeRequests(options);
         consumers = new ConsumerRequests(options);
         consumerChanges = new ConsumerChanges(options);
@@ -159,6 +162,7 @@ public final class JsApi implements ApiHandler {
         switch (verb) {
             case "INFO" -> streams.info(call, require(named, name));
 
+            case "SUBJECTS" -> subjects.list(call, require(named, name));
             case "PURGE" -> purges.purge(call, require(named, name));
             case "SNAPSHOT" -> backups.snapshot(call, require(named, name));
             case "RESTORE" -> backups.restore(call, require(named, name));

@@ -24,6 +24,9 @@ public final class RequestRouter {
     /** What a request counts for; a pull or a direct get counts one. */
     private static final int REQUEST_COST = 8;
 
+    /** Bounds the requests that run in slices. While so many are under way, the others stay in their queue. */
+    private static final int MAX_SLICED_REQUESTS = 16;
+
     private final GroupHosts hosts;
     private final AccountStreams streams;
     private final AccountContext account;
@@ -33,6 +36,7 @@ public final class RequestRouter {
     private final AtomicBoolean draining = new AtomicBoolean();
     private int waitingCost;
     private int pauses;
+    private int sliced;
 
     /** Publishes that reached the node before this moment have their outcome. */
     private long writesSettledAt = Long.MIN_VALUE;
@@ -66,6 +70,17 @@ public final class RequestRouter {
         wake();
     }
 
+    /** A request that may take several turns has begun. */
+    public void began() {
+        sliced++;
+    }
+
+    public void ended() {
+        if (sliced-- == MAX_SLICED_REQUESTS) {
+            wake();
+        }
+    }
+
     /** Requests in the queue. Any thread. */
     public int waiting() {
         return queue.size();
@@ -78,7 +93,7 @@ public final class RequestRouter {
     }
 
     private boolean blocked() {
-        return pauses > 0 || waitingCost >= MAX_WAITING_COST;
+        return pauses > 0 || sliced >= MAX_SLICED_REQUESTS || waitingCost >= MAX_WAITING_COST;
     }
 
     private void drain() {

@@ -19,6 +19,7 @@ import org.slf4j.LoggerFactory;
 public final class Responder {
     private static final Logger LOG = LoggerFactory.getLogger(Responder.class);
     private static final String PREFIX = "io.nats.jetstream.api.v1.";
+    private static final String OWN_PREFIX = "io.penstock.jetstream.api.v1.";
 
     private Responder() {}
 
@@ -92,7 +93,7 @@ public final class Responder {
 
     private static byte[] answer(String type, ApiError error, ObjectNode fields) {
         ObjectNode response = JetStreamJson.object();
-        response.put("type", PREFIX + type);
+        response.put("type", (type.equals(ResponseTypes.STREAM_SUBJECTS) ? OWN_PREFIX : PREFIX) + type);
         if (error != null) {
             response.set("error", JetStreamJson.tree(error));
         }

@@ -4,6 +4,9 @@ import java.util.Locale;
 
 /** The types of the API's answers. Pure. */
 public final class ResponseTypes {
+    /** The answer to a request that only Penstock has. */
+    public static final String STREAM_SUBJECTS = "stream_subjects_response";
+
     private ResponseTypes() {}
 
     /** The type an answer to this subject carries. */
@@ -21,6 +24,7 @@ public final class ResponseTypes {
                                 : "stream_msg_get_response";
                     case "CREATE", "UPDATE", "NAMES", "LIST", "INFO", "DELETE", "PURGE", "SNAPSHOT", "RESTORE" ->
                         "stream_" + verb.toLowerCase(Locale.ROOT) + "_response";
+                    case "SUBJECTS" -> STREAM_SUBJECTS;
                     case "PEER" -> peerType("stream", tokens);
                     case "LEADER" -> "stream_leader_stepdown_response";
                     case "CANCEL_MOVE" -> "stream_cancel_move_response";

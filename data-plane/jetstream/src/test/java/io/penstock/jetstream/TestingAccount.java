@@ -1,0 +1,36 @@
+package io.penstock.jetstream;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A further account on a {@link TestingNode}. */
+final class TestingAccount {
+
+    final TestingInternalClient client;
+    private final TestingNode node;
+    private int inboxes;
+
+    TestingAccount(TestingNode node, String name) {
+        this.node = node;
+        this.client = new TestingInternalClient(name);
+        node.hosts.enable(name, client, TestingNode.UNLIMITED);
+        node.loop.runAll();
+    }
+
+    /** The first reply, or null. */
+    JsonNode request(String subject, String payload) {
+        List<TestingNode.Message> replies = new ArrayList<>();
+        String inbox = "_INBOX." + ++inboxes;
+        var subscription = client.subscribe(inbox, m -> replies.add(TestingNode.Message.of(m)));
+        client.publish(subject, inbox, TestingNode.headers(), payload.getBytes(StandardCharsets.UTF_8));
+        node.loop.runAll();
+        subscription.close();
+        return replies.isEmpty() ? null : TestingNode.json(replies.getFirst());
+    }
+
+    JsonNode api(String subject, String body) {
+        return request("$JS.API." + subject, body);
+    }
+}
