@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.SubjectFilter;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
@@ -135,21 +137,41 @@ class ConsumerSlicesTest {
     }
 
     @Test
-    void theMessagesOfADeletedConsumerGoOverSeveralRecordsAlsoAcrossACrash() {
+    void theMessagesOfADeletedConsumerGoOverSeveralRecordsThatAreReplayedAfterACrash() {
         createStream(",\"retention\":\"interest\"");
         node.createConsumer("S", "even", EXPLICIT + ",\"filter_subject\":\"s.0.*\"");
         node.createConsumer("S", "odd", EXPLICIT + ",\"filter_subject\":\"s.1.*\"");
         fill(20_000);
         long before = node.log.lastIndex();
         StreamMachine stream = node.stream("S").machine();
-        ask("CONSUMER.DELETE.S.odd", "");
 
-        turnsUntil(() -> stream.store().state().messages() < 18_000, () -> {});
+        node.api("CONSUMER.DELETE.S.odd", "");
+        node.loop.advance(SECOND);
+
         assertThat(stream.store().state().messages()).isEqualTo(10_000);
         assertThat(node.log.lastIndex() - before).isEqualTo(20);
 
         node.crash();
         assertThat(node.stream("S").machine().store().state().messages()).isEqualTo(10_000);
+    }
+
+    @Test
+    void coldMessagesArePrefetchedAndDeliveredInOrder() {
+        createStream("");
+        node.createConsumer("S", "c", EXPLICIT);
+        fill(10);
+        node.stores.cold.addAll(List.of(1L, 6L));
+        List<Integer> deliveredBeforeRead = new ArrayList<>();
+        TestingNode.Inbox box = ask("CONSUMER.MSG.NEXT.S.c", "{\"batch\":11,\"no_wait\":true}");
+        node.stores.prefetching = () -> deliveredBeforeRead.add(box.messages.size());
+
+        node.loop.runAll();
+
+        assertThat(deliveredBeforeRead).containsExactly(0, 5);
+        assertThat(box.messages.subList(0, 10))
+                .extracting(TestingNode.Message::subject)
+                .startsWith("s.0.0", "s.1.1", "s.0.2", "s.1.3", "s.0.4", "s.1.5", "s.0.6");
+        assertThat(box.messages.getLast().status()).startsWith("404");
     }
 
     @Test

@@ -10,8 +10,10 @@ import io.penstock.storage.StreamStore;
 import io.penstock.storage.SubjectState;
 import io.penstock.storage.store.MemoryStreamStore;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 import java.util.function.LongPredicate;
@@ -23,6 +25,12 @@ final class TestingStoreFactory implements StoreFactory {
 
     private final Map<Long, Frozen> disk = new TreeMap<>();
     private StorageException failNext;
+
+    /** Sequences that have to be prefetched; loading one that is still here fails. */
+    final Set<Long> cold = new HashSet<>();
+
+    /** Runs within each prefetch. */
+    Runnable prefetching = () -> {};
 
     @Override
     public List<StoredStream> list() {
@@ -141,7 +149,21 @@ final class TestingStoreFactory implements StoreFactory {
         }
 
         @Override
+        public Runnable prefetch(long sequence) {
+            if (!cold.contains(sequence)) {
+                return null;
+            }
+            return () -> {
+                prefetching.run();
+                cold.remove(sequence);
+            };
+        }
+
+        @Override
         public StoredMessage load(long sequence) {
+            if (cold.contains(sequence)) {
+                throw new AssertionError("message " + sequence + " was read from the disk on the loop");
+            }
             return store.load(sequence);
         }
 

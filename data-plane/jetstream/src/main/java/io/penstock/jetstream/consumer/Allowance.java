@@ -5,11 +5,12 @@ public final class Allowance {
     /** What one turn of the loop may spend, about a millisecond. */
     static final int TURN = 1_024;
 
-    /** Messages that one slice of a search or count looks at. */
-    static final int SCAN_SLICE = 4_096;
+    /** What a request may spend at once, since a turn takes many requests. */
+    private static final int REQUEST = 32;
 
+    private static final int LEAST_SCANNED = 128;
     private static final int SCANNED_PER_UNIT = 4;
-    private static final int BYTES_PER_UNIT = 2_048;
+    private static final int BYTES_PER_UNIT = 1_024;
 
     private long left;
 
@@ -19,6 +20,10 @@ public final class Allowance {
 
     public static Allowance ofTurn() {
         return new Allowance(TURN);
+    }
+
+    public static Allowance ofRequest() {
+        return new Allowance(REQUEST);
     }
 
     /** Whether more work may begin. The last piece of work may overdraw the allowance. */
@@ -34,9 +39,13 @@ public final class Allowance {
         left -= 1 + bytes / BYTES_PER_UNIT;
     }
 
-    /** One slice was searched or counted, both ends included. */
-    void scanned(long from, long to) {
-        left -= Math.clamp(to - from + 1, 0, SCAN_SLICE) / SCANNED_PER_UNIT;
+    /** How many messages the next slice of a search or count may look at. */
+    int scannable() {
+        return Math.max(LEAST_SCANNED, Math.clamp(left, 0, TURN) * SCANNED_PER_UNIT);
+    }
+
+    void scanned(long messages) {
+        left -= messages / SCANNED_PER_UNIT;
     }
 
     void grant(long units) {

@@ -260,7 +260,7 @@ final class Delivery {
 
     /** What could be handed out now, new messages and redeliveries; {@link Long#MAX_VALUE} while that is not known. */
     private long available() {
-        return undelivered.advance(live(), new Allowance(Allowance.TURN / 4))
+        return undelivered.advance(live(), Allowance.ofRequest())
                 ? numPending() + live().pending().queued()
                 : Long.MAX_VALUE;
     }

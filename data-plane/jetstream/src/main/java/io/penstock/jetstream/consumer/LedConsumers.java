@@ -253,6 +253,12 @@ public final class LedConsumers implements StreamEvents {
                 .filter(Objects::nonNull);
     }
 
+    /** What {@link #get} answers, if its undelivered messages can be counted within the allowance; else null. */
+    public ConsumerLeader countedAtOnce(String name, Allowance allowance) {
+        ConsumerLeader leader = get(name);
+        return leader != null && leader.count(allowance) ? leader : null;
+    }
+
     /**
      * Works towards what {@link #get} answers with its undelivered messages counted. A count that takes several turns makes
      * the consumer active.
@@ -268,18 +274,18 @@ public final class LedConsumers implements StreamEvents {
             allowance.spend(Allowance.TURN);
             return null;
         }
+        boolean wholeTurn = allowance.left() >= Allowance.TURN;
         ConsumerLeader leader = get(name);
         if (leader.count(allowance)) {
             return leader;
         }
-        if (active.get(name) != null) {
-            return null;
-        }
-        if (serving) {
+        if (active.get(name) == null && wholeTurn) {
+            if (!serving) {
+                return leader;
+            }
             activate(leader);
-            return null;
         }
-        return leader;
+        return null;
     }
 
     /** Takes a pull request for a consumer that {@link #get} finds. */

@@ -18,7 +18,7 @@ import java.util.List;
  */
 final class ProgressWriter {
     /** This much progress goes into the log without waiting for more. */
-    private static final long URGENT_BYTES = 32 << 10;
+    private static final long URGENT_BYTES = 8 << 10;
 
     private final ConsumerContext context;
     private final ConsumerOps ops = new ConsumerOps();

@@ -14,8 +14,9 @@ final class Scans {
             return Long.MAX_VALUE;
         }
         long last = store.state().lastSequence();
-        long to = last - from < Allowance.SCAN_SLICE ? last : store.sliceEnd(from, Allowance.SCAN_SLICE);
-        allowance.scanned(from, to);
+        int most = allowance.scannable();
+        long to = last - from < most ? last : store.sliceEnd(from, most);
+        allowance.scanned(Math.clamp(to - from + 1, 0, most));
         return to >= last ? Long.MAX_VALUE : to;
     }
 }

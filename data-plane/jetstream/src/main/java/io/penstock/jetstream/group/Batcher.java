@@ -4,6 +4,7 @@ import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.ReplicatedLog;
 import io.penstock.jetstream.loop.Countdown;
 import io.penstock.jetstream.state.ApplyResult;
+import io.penstock.jetstream.state.RecordType;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.storage.StorageException;
 import java.util.ArrayDeque;
@@ -34,6 +35,12 @@ final class Batcher {
 
     /** The least that a record counts for in a round, since applying a small one takes time too. */
     private static final int LEAST_COST_BYTES = FULL_BYTES / FULL_RECORDS;
+
+    /** What a change of a consumer counts for: an entry takes 32, which are applied and answered in a few milliseconds. */
+    private static final int CONSUMER_CHANGE_BYTES = 8 << 10;
+
+    /** A byte of a consumer's progress counts for this many, since a few bytes may remove a message. */
+    private static final int PROGRESS_FACTOR = 16;
 
     private static final int MAX_LENGTH_BYTES = 5;
 
@@ -105,7 +112,10 @@ final class Batcher {
     private final List<byte[]> chosen = new ArrayList<>();
 
     private int waitingRecords;
+
+    /** The sum of the {@link #weight}s of the waiting records. */
     private long waitingBytes;
+
     private int inFlight;
     private long lastTime;
 
@@ -123,7 +133,7 @@ final class Batcher {
         lane.records.add(record);
         lane.waiters.add(waiter);
         waitingRecords++;
-        waitingBytes += record.length;
+        waitingBytes += weight(record);
     }
 
     /** Runs this after the account's records so far have their outcome; at once when it has none on their way. */
@@ -185,7 +195,21 @@ final class Batcher {
     }
 
     private static int cost(Lane lane) {
-        return Math.max(LEAST_COST_BYTES, lane.records.element().length);
+        return Math.max(LEAST_COST_BYTES, weight(lane.records.element()));
+    }
+
+    /** The bytes that a record counts for: its length, or more when applying it takes longer than its length suggests. */
+    private static int weight(byte[] record) {
+        int type = record[0];
+        if (type == RecordType.CONSUMER_OPS.code()) {
+            return Math.clamp(
+                    (long) record.length * PROGRESS_FACTOR, record.length, Math.max(record.length, FULL_BYTES));
+        }
+        if (type == RecordType.DEFERRED.code() || type == RecordType.CLEANUP.code()) {
+            return Math.max(record.length, FULL_BYTES / 2);
+        }
+        boolean changesConsumer = type == RecordType.CONSUMER_PUT.code() || type == RecordType.CONSUMER_DELETE.code();
+        return changesConsumer ? Math.max(record.length, CONSUMER_CHANGE_BYTES) : record.length;
     }
 
     private void take(Lane lane, Entry entry) {
@@ -193,7 +217,7 @@ final class Batcher {
         chosen.add(record);
         entry.waiters.add(lane.waiters.remove());
         waitingRecords--;
-        waitingBytes -= record.length;
+        waitingBytes -= weight(record);
         lane.taken++;
         if (lane.last != entry) {
             lane.last = entry;

@@ -173,6 +173,9 @@ final class MessageIntake {
             var held = store.subject(subject);
             result.previousOnSubject = held == null ? 0 : held.lastSequence();
         }
+        if (headers.rollup != null && headers.rollup.equalsIgnoreCase("all")) {
+            stream.rollUpAll();
+        }
         stream.append(sequence, now, subject, message);
         accepted(sequence, now, result);
         result.stored = true;
@@ -210,7 +213,11 @@ final class MessageIntake {
     }
 
     private void rollup(long sequence, String subject) {
-        SubjectFilter filter = headers.rollup.equalsIgnoreCase("all") ? SubjectFilter.ALL : SubjectFilter.of(subject);
-        stream.rollUp(filter, sequence);
+        if (!headers.rollup.equalsIgnoreCase("all")) {
+            stream.rollUp(SubjectFilter.of(subject), sequence);
+        } else if (store.nextSequence(SubjectFilter.ALL, sequence) == 0) {
+            // The message itself was not wanted. Otherwise the others went before it was stored.
+            stream.rollUpAll();
+        }
     }
 }

@@ -144,6 +144,14 @@ final class StreamMessages {
         return purged;
     }
 
+    /** Removes every message, before a roll-up message is stored: emptying a store costs its segments, not its messages. */
+    void rollUpAll() {
+        searches.finishAll();
+        if (store.purge(SubjectFilter.ALL, 0, 0) > 0) {
+            events.purged();
+        }
+    }
+
     /** Removes the messages that match and came before a roll-up message. */
     void rollUp(SubjectFilter filter, long sequence) {
         searches.beforePurge(filter);

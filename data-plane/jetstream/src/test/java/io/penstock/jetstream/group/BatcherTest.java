@@ -6,6 +6,7 @@ import io.penstock.consensus.ReplicatedLog;
 import io.penstock.consensus.TestingGroupLoop;
 import io.penstock.consensus.TestingLog;
 import io.penstock.jetstream.state.ApplyResult;
+import io.penstock.jetstream.state.RecordType;
 import io.penstock.protocol.binary.ByteReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -71,6 +72,22 @@ class BatcherTest {
         assertThat(order).filteredOn(record -> record.matches("a[0-9]+")).isEqualTo(backlog);
         assertThat(order).last().isEqualTo("after A");
         assertThat(batcher.idle()).isTrue();
+    }
+
+    @Test
+    void anEntryTakesFewChangesOfConsumers() {
+        TestingGroupLoop loop = new TestingGroupLoop();
+        TestingLog log = new TestingLog(loop);
+        log.start(new TestingIdleMachine(), 0);
+        Batcher batcher = new Batcher(loop, log);
+        for (int i = 0; i < 96; i++) {
+            batcher.add("A", new byte[] {(byte) RecordType.CONSUMER_PUT.code()}, FORCED);
+        }
+
+        batcher.pump();
+        loop.runAll();
+
+        assertThat(log.lastIndex()).isEqualTo(3);
     }
 
     private static int asyncEntries(Waiter... records) {

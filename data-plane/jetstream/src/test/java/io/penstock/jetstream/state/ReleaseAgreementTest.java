@@ -26,11 +26,11 @@ class ReleaseAgreementTest {
 
     @ParameterizedTest
     @CsvSource({
-        "1, limits, -8700724489858266530",
-        "2, limits, 744679673309937357",
-        "3, interest, -4755995761751322606",
-        "4, interest, 6767830604867395833",
-        "5, workqueue, -5290409045808020068"
+        "1, limits, 1254173188768423204",
+        "2, limits, -3379481291880232612",
+        "3, interest, 5911145928994290800",
+        "4, interest, 1943145199749965146",
+        "5, workqueue, 2687808982403943426"
     })
     void theSameRecordsGiveTheSameDigestsAndCheckpoints(long seed, String retention, long expected) {
         Random random = new Random(seed);
@@ -42,6 +42,9 @@ class ReleaseAgreementTest {
             Entry record = i == 0
                     ? TestingRecords.consumer("keeper", "'ack_policy':'explicit','filter_subject':'s.*.*'")
                     : i < RECORDS / 2 ? publish(random) : any(random, stream, fields);
+            if (i == RECORDS - 1_000) {
+                record = TestingRecords.publish(seed % 2 == 0 ? "s.1.1" : "unwanted", "Nats-Rollup: all\r\n");
+            }
             TestingRecords.apply(stream, START + i * STEP, record);
             if (slices.nextInt(60) == 0) {
                 stream.work();

@@ -13,6 +13,7 @@ import io.penstock.storage.StorageException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
@@ -65,14 +66,14 @@ final class ConsumerInfos {
     }
 
     private void start() {
-        if (step()) {
+        if (step(Allowance.ofRequest(), stream.ledConsumers()::countedAtOnce)) {
             stream.account().inSlices(this::laterStep);
         }
     }
 
     private boolean laterStep() {
         if (stream.equals(call.account().stream(stream.name()))) {
-            return step();
+            return step(Allowance.ofTurn(), stream.ledConsumers()::counted);
         }
         // In a cluster the stream may live on under another leader, and the client asks again.
         if (!stream.group().clustered()) {
@@ -82,10 +83,10 @@ final class ConsumerInfos {
     }
 
     /** Answers whether another step is needed. */
-    private boolean step() {
+    private boolean step(Allowance allowance, BiFunction<String, Allowance, ConsumerLeader> counter) {
         try {
-            for (Allowance allowance = Allowance.ofTurn(); !names.isEmpty(); names.remove()) {
-                if (!allowance.remains() || !add(names.element(), allowance)) {
+            for (; !names.isEmpty(); names.remove()) {
+                if (!allowance.remains() || !add(names.element(), allowance, counter)) {
                     return true;
                 }
             }
@@ -97,11 +98,11 @@ final class ConsumerInfos {
         return false;
     }
 
-    private boolean add(String name, Allowance allowance) {
+    private boolean add(String name, Allowance allowance, BiFunction<String, Allowance, ConsumerLeader> counter) {
         if (stream.machine().consumer(name) == null) {
             return true;
         }
-        ConsumerLeader consumer = stream.ledConsumers().counted(name, allowance);
+        ConsumerLeader consumer = counter.apply(name, allowance);
         if (consumer != null) {
             infos.add(JetStreamJson.tree(Views.consumer(stream, consumer, versions)));
             allowance.spend(INFO_UNITS);

@@ -24,7 +24,11 @@ import java.util.function.Consumer;
  */
 public final class StartSearches {
     private static final int SUBJECTS_PER_SLICE = 1_000;
-    private static final int MESSAGES_SEARCHED_AT_ONCE = 8_000;
+
+    /** What the record that creates the consumer looks at; an entry may hold many such records. */
+    private static final int SUBJECTS_SEARCHED_AT_ONCE = 128;
+
+    private static final int MESSAGES_SEARCHED_AT_ONCE = 256;
     private static final int PINNED_BYTES = 112;
 
     private static final class Search {
@@ -70,12 +74,6 @@ public final class StartSearches {
         this.started = started;
     }
 
-    /** Whether creating such a consumer may visit the stream's subjects. */
-    public static boolean searches(ConsumerConfig config, StreamConfig stream) {
-        return config.deliverPolicy() == DeliverPolicy.LAST
-                || (config.deliverPolicy() == DeliverPolicy.LAST_PER_SUBJECT && stream.maxMsgsPerSubject() != 1);
-    }
-
     /** Gives a new consumer its start, or begins the search for it. */
     public void begin(ConsumerState consumer, StreamConfig stream) {
         StreamState state = store.state();
@@ -97,7 +95,7 @@ public final class StartSearches {
         }
         boolean perSubject = config.deliverPolicy() == DeliverPolicy.LAST_PER_SUBJECT;
         searches.put(consumer.name(), new Search(consumer.filter(), state.lastSequence(), perSubject));
-        advance(consumer.name());
+        advance(consumer.name(), SUBJECTS_SEARCHED_AT_ONCE);
     }
 
     /** The start of deliver policy last, or 0 when the newest messages do not tell. */
@@ -120,14 +118,14 @@ public final class StartSearches {
     /** Runs one slice of the oldest search; answers whether more is left. */
     public boolean advance() {
         if (!searches.isEmpty()) {
-            advance(searches.firstEntry().getKey());
+            advance(searches.firstEntry().getKey(), SUBJECTS_PER_SLICE);
         }
         return !searches.isEmpty();
     }
 
-    private void advance(String name) {
+    private void advance(String name, int subjects) {
         Search search = searches.get(name);
-        search.after = store.subjects(search.filter, "", search.after, SUBJECTS_PER_SLICE, (subject, state) -> {
+        search.after = store.subjects(search.filter, "", search.after, subjects, (subject, state) -> {
             if (state.lastSequence() <= search.last && !search.pinned.contains(subject)) {
                 search.take(state.lastSequence());
             }
@@ -149,7 +147,7 @@ public final class StartSearches {
     /** Completes the search of one consumer, if it has one. */
     public void finish(String name) {
         while (searches.containsKey(name)) {
-            advance(name);
+            advance(name, SUBJECTS_PER_SLICE);
         }
     }
 
