@@ -140,7 +140,7 @@ public final class TestingCluster {
                 if (node.life != life || !node.up) {
                     throw new IllegalStateException("this life of node " + name + " is over");
                 }
-                TestingReplica replica = new TestingReplica(TestingCluster.this, node, group, voters, snapshots);
+                TestingReplica replica = new TestingReplica(TestingCluster.this, node, group, loop, voters, snapshots);
                 if (node.replicas.putIfAbsent(group, replica) != null) {
                     throw new IllegalStateException("group " + group + " is open");
                 }

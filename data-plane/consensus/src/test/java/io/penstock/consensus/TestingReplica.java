@@ -60,6 +60,7 @@ final class TestingReplica implements RaftGroup {
             TestingCluster cluster,
             TestingCluster.Node node,
             String group,
+            GroupLoop loop,
             List<String> initialVoters,
             Snapshots snapshots) {
         this.cluster = cluster;
@@ -67,7 +68,7 @@ final class TestingReplica implements RaftGroup {
         this.group = group;
         this.snapshots = snapshots;
         this.life = node.life;
-        this.loop = node.loop;
+        this.loop = loop;
         boolean fresh = !node.disk.containsKey(group);
         this.stored = node.disk.computeIfAbsent(group, key -> new TestingStoredLog());
         if (fresh) {

@@ -1,12 +1,14 @@
 package io.penstock.jetstream;
 
 import io.penstock.consensus.RaftEngine;
+import io.penstock.jetstream.cluster.hosting.GroupHosting;
 import io.penstock.jetstream.host.ClusterMember;
 import io.penstock.jetstream.host.GroupHost;
-import io.penstock.jetstream.node.PlacementGroups;
+import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.storage.disk.Disk;
 import io.penstock.storage.journal.Journal;
 import java.nio.file.Path;
+import java.util.function.Function;
 
 /** What makes a node a member of a cluster; called once each while JetStream starts. */
 public interface ClusterJoin {
@@ -18,6 +20,10 @@ public interface ClusterJoin {
      */
     RaftEngine raft(Journal journal, Disk disk, Path directory);
 
-    /** Makes the node's part of the metadata. */
-    ClusterMember member(GroupHost host, PlacementGroups groups, RaftEngine raft);
+    /**
+     * Makes the node's part of the metadata.
+     *
+     * @param groups gives the placement groups of each group loop
+     */
+    ClusterMember member(GroupHosts hosts, Function<GroupHost, GroupHosting> groups, RaftEngine raft);
 }

@@ -89,9 +89,7 @@ public final class JetStream implements AutoCloseable {
         raft = join.raft(
                 storage.journal, options.disk(), options.storeDirectory().resolve("raft"));
         hosts.all().forEach(host -> groups.put(host, storage.placementGroups(host, raft)));
-        member = join.member(hosts.control(), groups.get(hosts.control()), raft);
-        hosts.control().join(member);
-        hosts.catalog(member);
+        member = join.member(hosts, groups::get, raft);
         storage.alsoHurry(() -> {
             var _ = checkpointGroups();
             member.checkpoint();
@@ -118,8 +116,7 @@ public final class JetStream implements AutoCloseable {
      * @param join what makes this node a member
      */
     public static JetStream start(JetStreamOptions options, ClusterJoin join, Consumer<AccountListener> accounts) {
-        NodeLoops loops = new NodeLoops(
-                join == null ? options.loops() : 0, options.latencies().loopTurn());
+        NodeLoops loops = new NodeLoops(options.loops(), options.latencies().loopTurn());
         JetStream jetStream;
         try {
             jetStream = new JetStream(options, join, loops);
@@ -137,7 +134,8 @@ public final class JetStream implements AutoCloseable {
         Staging.clear(storage.disk, options.storeDirectory());
         try {
             storage.recover()
-                    .thenRunAsync(this::joinCluster, hosts.control().loop())
+                    .thenComposeAsync(
+                            recovered -> joinCluster(), hosts.control().loop())
                     .get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -151,11 +149,10 @@ public final class JetStream implements AutoCloseable {
         }
     }
 
-    private void joinCluster() {
-        if (member != null) {
-            member.start();
-            hosts.serve();
-        }
+    private CompletableFuture<Void> joinCluster() {
+        return member == null
+                ? CompletableFuture.completedFuture(null)
+                : member.start().thenRun(hosts::serve);
     }
 
     private List<StoreDirectory> directories() {

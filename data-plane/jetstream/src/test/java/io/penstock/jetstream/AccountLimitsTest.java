@@ -129,7 +129,7 @@ class AccountLimitsTest {
 
     private void refuses(StreamConfig config, long bytes, boolean refused) {
         Member leader = cluster.metaLeader();
-        HostedAccount account = leader.host.account("A");
+        HostedAccount account = leader.host.hosts().control().account("A");
         if (refused) {
             assertThatThrownBy(() -> Resources.checkRestore(account.context(), config, bytes))
                     .isInstanceOfSatisfying(

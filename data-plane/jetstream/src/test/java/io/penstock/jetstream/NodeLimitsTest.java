@@ -82,6 +82,7 @@ class NodeLimitsTest {
         assertThat(error(cluster.create("One", 1, ""))).isZero();
         assertThat(error(cluster.createConsumer("One", "c", ""))).isZero();
         assertThat(error(cluster.update("One", 3, "One.>", ""))).isEqualTo(10005);
+        cluster.nodes.run(2 * SECOND);
         assertThat(cluster.members.values())
                 .allMatch(m -> m.cluster.reports().hosted().haAssets() == 3);
 

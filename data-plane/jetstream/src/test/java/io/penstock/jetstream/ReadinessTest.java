@@ -49,6 +49,9 @@ class ReadinessTest {
         TestingMembers cluster = new TestingMembers(9, 3, 3, "az:");
         cluster.nodes.runUntil(() -> allReady(cluster), 120 * SECOND);
 
+        // In the simulation only a leader notices that it is cut off.
+        cluster.nodes.runUntil(() -> cluster.nodes.moveLeader("_meta_", "n2"), 20 * SECOND);
+        cluster.nodes.runUntil(() -> allReady(cluster), 20 * SECOND);
         cluster.isolate("n2");
         cluster.nodes.runUntil(
                 () -> !ready(cluster, "n2") && ready(cluster, "n1") && ready(cluster, "n3"), 60 * SECOND);

@@ -27,7 +27,13 @@ class ReplicaReportsTest {
     }
 
     private List<JetStreamStats.StreamStats> followed(String node) {
-        return Reports.replicas(cluster.members.get(node).host, "A");
+        return replicas(node, "A");
+    }
+
+    private List<JetStreamStats.StreamStats> replicas(String node, String account) {
+        return cluster.members.get(node).host.hosts().all().stream()
+                .flatMap(host -> Reports.replicas(host, account).stream())
+                .toList();
     }
 
     @Test
@@ -53,7 +59,7 @@ class ReplicaReportsTest {
             assertThat(stream.info().config().name()).isEqualTo("S");
             assertThat(stream.info().cluster().leader()).isEqualTo(leader);
             assertThat(stream.consumers().getFirst().name()).isEqualTo("c");
-            assertThat(Reports.replicas(cluster.members.get(node).host, "B")).isEmpty();
+            assertThat(replicas(node, "B")).isEmpty();
         });
     }
 

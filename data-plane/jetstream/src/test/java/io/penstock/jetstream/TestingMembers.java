@@ -10,19 +10,19 @@ import io.penstock.consensus.RaftEngine;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.TestingCluster;
 import io.penstock.jetstream.TestingNode.Message;
-import io.penstock.jetstream.api.JsApi;
 import io.penstock.jetstream.assignment.GroupAssignment;
-import io.penstock.jetstream.backup.Sessions;
 import io.penstock.jetstream.cluster.hosting.GroupHosting;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.group.CheckpointParts;
 import io.penstock.jetstream.group.GroupName;
+import io.penstock.jetstream.host.EachLoop;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedGroup;
 import io.penstock.jetstream.node.ClusterNode;
 import io.penstock.jetstream.repair.GroupSnapshots;
+import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.storage.StorageMetrics;
 import io.penstock.storage.disk.TestingDisk;
 import io.penstock.storage.store.StoreDirectory;
@@ -35,10 +35,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 
 /** Nodes that form a cluster by themselves, with one account, the system account and clients; in virtual time. */
 final class TestingMembers {
@@ -50,35 +50,54 @@ final class TestingMembers {
         static final NodeLimits AMPLE = new NodeLimits(1 << 30, -1, 0);
     }
 
-    /** One node's present life. */
+    /** The loops of a node, looked at as one. */
+    record Loops(GroupHosts hosts) {
+        List<HostedGroup> groups() {
+            return hosts.all().stream().flatMap(host -> host.groups().stream()).toList();
+        }
+
+        /** The streams of account A that are led here. */
+        List<StreamLeader> streams() {
+            return hosts.withAccount("A").stream()
+                    .flatMap(host -> host.account("A").streams().all().stream())
+                    .toList();
+        }
+
+        /** The stream of account A, or null when it is not led here. */
+        StreamLeader stream(String name) {
+            return streams().stream()
+                    .filter(stream -> stream.name().equals(name))
+                    .findFirst()
+                    .orElse(null);
+        }
+    }
+
+    /** One node's present life, with a control loop and three group loops. */
     final class Member {
         final String name;
-        final GroupHost host;
+        final Loops host;
         final ClusterNode cluster;
-        private final Hosted hosted;
+        final TestingLoops loops;
+        private final RaftEngine raft;
+        private final Map<String, Runnable> checkpoints = new TreeMap<>();
 
         Member(String name) {
             this.name = name;
-            JetStreamOptions options = JetStreamOptions.builder(Path.of("unused"), name)
+            JetStreamOptions.Builder builder = JetStreamOptions.builder(Path.of("unused"), name)
                     .clusterName("C")
                     .systemAccount("SYS")
                     .maxStorage(limits.storage())
-                    .maxMemory(limits.memory())
-                    .build();
-            RaftEngine raft = nodes.engine(name);
-            Sessions sessions = new Sessions();
-            GroupHosts hosts = new GroupHosts(
-                    new TestingLoops(nodes.loop(name), nodes.seed()).all().subList(0, 1),
-                    options,
-                    new Random(nodes.random().nextLong()),
-                    true,
-                    nodes.loop(name),
-                    () -> new JsApi(options, sessions));
-            host = hosts.control();
-            hosted = new Hosted(this, raft);
+                    .maxMemory(limits.memory());
+            if (memoryBudgets.containsKey(name)) {
+                builder.memoryBudget(memoryBudgets.get(name));
+            }
+            raft = nodes.engine(name);
+            loops = new TestingLoops(nodes.loop(name), nodes.random().nextLong());
+            GroupHosts hosts = loops.hosts(builder.build(), nodes.random().nextLong(), true);
+            host = new Loops(hosts);
             cluster = new ClusterNode(
-                    host,
-                    hosted,
+                    hosts,
+                    groupHost -> new Hosted(this, groupHost),
                     raft,
                     nodes.links(name),
                     new ClusterSettings(
@@ -86,19 +105,19 @@ final class TestingMembers {
                             "C",
                             tags.get(name),
                             uniqueTag,
-                            limits.haAssets(),
+                            limits::haAssets,
                             () -> founders,
                             account -> {},
-                            20 * SECOND),
+                            20 * SECOND,
+                            groupsLed),
                     disks.get(name),
                     Path.of("/meta"),
-                    Runnable::run);
-            host.join(cluster);
-            hosts.catalog(cluster);
-            nodes.loop(name).execute(() -> {
-                cluster.start();
-                hosts.serve();
-                hosts.enable("A", router.client(name), TestingNode.UNLIMITED);
+                    nodes.loop(name));
+            hosts.control().loop().execute(() -> {
+                var _ = cluster.start().thenRun(() -> {
+                    hosts.serve();
+                    hosts.enable("A", router.client(name), TestingNode.UNLIMITED);
+                });
             });
             cluster.serveSystem(system.client(name));
             if (solo) {
@@ -106,47 +125,55 @@ final class TestingMembers {
             }
         }
 
+        /** One solo log on each group loop; all are opened before one is started. */
         private void openSolo() {
-            nodes.loop(name).execute(() -> hosted.start(GroupName.SOLO, "solo-" + name, List.of(name)));
+            GroupHosts hosts = host.hosts();
+            List<HostedGroup> opened = new ArrayList<>();
+            BiConsumer<GroupHost, Runnable> open = (groupHost, done) -> {
+                String group = GroupName.solo(groupHost.context().index() - 1);
+                opened.add(new Hosted(this, groupHost).create(group, group + "-" + name, List.of(name)));
+                done.run();
+            };
+            EachLoop.run(
+                    hosts.all(),
+                    open,
+                    Runnable::run,
+                    () -> opened.forEach(group -> hosts.of(group).execute(group::start)));
         }
     }
 
-    /** Groups of a node, on its disk. */
+    /** The groups of one loop, on their node's disk. */
     private final class Hosted implements GroupHosting {
         private final Member member;
-        private final RaftEngine raft;
-        private final Map<String, RaftGroup> logs = new TreeMap<>();
-        private final Map<String, Runnable> checkpoints = new TreeMap<>();
-        private GroupHost host;
+        private final GroupHost host;
 
-        Hosted(Member member, RaftEngine raft) {
+        Hosted(Member member, GroupHost host) {
             this.member = member;
-            this.raft = raft;
+            this.host = host;
         }
 
         @Override
         public boolean open(GroupAssignment assignment) {
             String group = assignment.group();
-            host = member.host;
-            if (logs.containsKey(group)) {
+            if (host.group(group) != null) {
                 return true;
             }
-            boolean lost =
-                    raft.stored().contains(group) && !disks.get(member.name).isDirectory(Path.of("/groups/" + group));
+            boolean lost = member.raft.stored().contains(group)
+                    && !disks.get(member.name).isDirectory(Path.of("/groups/" + group));
             if (lost) {
-                raft.remove(group);
+                member.raft.remove(group);
             }
-            start(group, group, lost ? List.of() : assignment.initialVoters());
+            create(group, group, lost ? List.of() : assignment.initialVoters()).start();
             return !lost;
         }
 
-        private void start(String group, String logName, List<String> voters) {
+        private HostedGroup create(String name, String logName, List<String> voters) {
             StoreDirectory stores =
-                    StoreDirectory.open(disks.get(member.name), Path.of("/groups/" + group), SMALL, metrics);
+                    StoreDirectory.open(disks.get(member.name), Path.of("/groups/" + name), SMALL, metrics);
             GroupSnapshots snapshots = new GroupSnapshots(stores.transfer());
-            RaftGroup log = raft.open(logName, nodes.loop(member.name), voters, snapshots);
+            RaftGroup log = member.raft.open(logName, host.loop(), voters, snapshots);
             Set<Checkpointed> parts = new LinkedHashSet<>();
-            HostedGroup engine = member.host.open(group, log, stores, new CheckpointParts() {
+            HostedGroup group = host.open(name, log, stores, new CheckpointParts() {
                 @Override
                 public void add(Checkpointed part) {
                     parts.add(part);
@@ -157,12 +184,9 @@ final class TestingMembers {
                     parts.remove(part);
                 }
             });
-            snapshots.of(engine::replaceStreams);
-            if (engine.replicated()) {
-                logs.put(group, log);
-            }
-            checkpoints.put(group, () -> checkpoint(log, stores, parts));
-            engine.start();
+            snapshots.of(group::replaceStreams);
+            member.checkpoints.put(name, () -> host.loop().execute(() -> checkpoint(log, stores, parts)));
+            return group;
         }
 
         private static void checkpoint(RaftGroup log, StoreDirectory stores, Set<Checkpointed> parts) {
@@ -184,21 +208,16 @@ final class TestingMembers {
 
         @Override
         public void remove(String group) {
-            checkpoints.remove(group);
-            if (logs.remove(group) != null) {
+            member.checkpoints.remove(group);
+            if (host.group(group) != null) {
                 host.close(group);
-                raft.remove(group);
+                member.raft.remove(group);
             }
         }
 
         @Override
         public RaftGroup log(String group) {
-            return logs.get(group);
-        }
-
-        @Override
-        public List<String> groups() {
-            return List.copyOf(logs.keySet());
+            return (RaftGroup) host.group(group).log();
         }
     }
 
@@ -210,6 +229,11 @@ final class TestingMembers {
     final Map<String, TestingDisk> disks = new TreeMap<>();
     final Map<String, Member> members = new TreeMap<>();
     final Map<String, List<String>> tags = new TreeMap<>();
+
+    /** Heap budgets of nodes, which hold from their next start. */
+    final Map<String, Long> memoryBudgets = new TreeMap<>();
+
+    private final int groupsLed;
     private final String uniqueTag;
     private final int founders;
     private final NodeLimits limits;
@@ -223,6 +247,12 @@ final class TestingMembers {
     }
 
     TestingMembers(long seed, int founders, int all, String uniqueTag, NodeLimits limits) {
+        this(seed, founders, all, uniqueTag, limits, 1);
+    }
+
+    /** @param groupsLed most default groups that each node is to lead */
+    TestingMembers(long seed, int founders, int all, String uniqueTag, NodeLimits limits, int groupsLed) {
+        this.groupsLed = groupsLed;
         this.limits = limits;
         this.founders = founders;
         this.uniqueTag = uniqueTag;
@@ -243,7 +273,7 @@ final class TestingMembers {
         }
     }
 
-    /** Gives each node the log that streams with one replica need; it counts among its engines then. */
+    /** Gives each node the logs that streams with one replica need; they count among its groups then. */
     TestingMembers withSoloStreams() {
         solo = true;
         members.values().forEach(Member::openSolo);
@@ -284,8 +314,7 @@ final class TestingMembers {
 
     /** Makes a group's streams durable on a node and lets its log go. */
     void checkpoint(String name, String group) {
-        Member member = members.get(name);
-        nodes.loop(name).execute(member.hosted.checkpoints.get(group));
+        members.get(name).checkpoints.get(group).run();
         nodes.run(SECOND);
     }
 
@@ -422,6 +451,7 @@ final class TestingMembers {
     /** Gives the account these limits on the nodes that run. */
     void limit(JetStreamLimits account) {
         members.values().forEach(m -> m.host.hosts().enable("A", router.client(m.name), account));
+        nodes.run(SECOND / 1000);
     }
 
     JsonNode update(String name, int replicas, String subject, String more) {
@@ -441,7 +471,14 @@ final class TestingMembers {
                     engine.streams()
                             .all()
                             .forEach(s -> out.append(" %s %s version %d,"
-                                    .formatted(s.config().name(), s.phase(), s.version() - m.cluster.origin())));
+                                    .formatted(
+                                            s.config().name(),
+                                            s.phase(),
+                                            s.version()
+                                                    - m.host.hosts()
+                                                            .control()
+                                                            .assignments()
+                                                            .origin())));
                 }));
         return out.toString();
     }

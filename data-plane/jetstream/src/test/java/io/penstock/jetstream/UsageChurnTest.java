@@ -128,7 +128,7 @@ class UsageChurnTest {
     /** What the streams that are led come to, with each of their replicas. */
     private long scanned() {
         return cluster.members.values().stream()
-                .flatMap(m -> m.host.account("A").streams().all().stream())
+                .flatMap(m -> m.host.streams().stream())
                 .mapToLong(stream -> stream.machine().store().state().bytes()
                         * stream.machine().config().numReplicas())
                 .sum();

@@ -13,11 +13,12 @@ import io.penstock.consensus.raft.RaftNode;
 import io.penstock.consensus.raft.RaftOptions;
 import io.penstock.jetstream.ClusterJoin;
 import io.penstock.jetstream.cluster.ClusterReports;
+import io.penstock.jetstream.cluster.hosting.GroupHosting;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
 import io.penstock.jetstream.host.ClusterMember;
 import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.node.ClusterNode;
-import io.penstock.jetstream.node.PlacementGroups;
 import io.penstock.server.config.JetStreamSettings;
 import io.penstock.server.config.ServerOptions;
 import io.penstock.server.log.ServerLog;
@@ -30,6 +31,7 @@ import java.nio.file.Path;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
@@ -168,7 +170,7 @@ final class ClusterPart implements ClusterJoin {
     }
 
     @Override
-    public ClusterMember member(GroupHost host, PlacementGroups groups, RaftEngine raft) {
+    public ClusterMember member(GroupHosts hosts, Function<GroupHost, GroupHosting> groups, RaftEngine raft) {
         String unique = options.jetStream().uniqueTag();
         ClusterSettings settings = new ClusterSettings(
                 name,
@@ -179,7 +181,7 @@ final class ClusterPart implements ClusterJoin {
                 broker.cluster()::expectedJetStreamNodes,
                 accounts,
                 ClusterSettings.BALANCE_NANOS);
-        node = new ClusterNode(host, groups, raft, links, settings, disk, directory.resolve("cluster"), writer);
+        node = new ClusterNode(hosts, groups, raft, links, settings, disk, directory.resolve("cluster"), writer);
         return node;
     }
 
@@ -234,8 +236,17 @@ final class ClusterPart implements ClusterJoin {
 
     /** Asks for a report; {@code otherwise} when there is no answer. */
     <T> T ask(Function<ClusterReports, T> question, T otherwise) {
+        return await(node.ask(question), otherwise);
+    }
+
+    /** What this node carries now. */
+    ClusterReports.Hosted hosted() {
+        return await(node.hosted(), ClusterReports.Hosted.NONE);
+    }
+
+    private static <T> T await(Future<T> answer, T otherwise) {
         try {
-            return node.ask(question).get(ANSWER_SECONDS, TimeUnit.SECONDS);
+            return answer.get(ANSWER_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return otherwise;

@@ -297,7 +297,7 @@ final class JetStreamPart implements JetStreamSource {
         if (cluster == null) {
             return led;
         }
-        ClusterReports.Hosted hosted = cluster.ask(ClusterReports::hosted, ClusterReports.Hosted.NONE);
+        ClusterReports.Hosted hosted = cluster.hosted();
         return new JetStreamStats(
                 hosted.memory(),
                 hosted.storage(),
@@ -314,10 +314,7 @@ final class JetStreamPart implements JetStreamSource {
     }
 
     private int haAssets() {
-        return cluster == null
-                ? 0
-                : cluster.ask(ClusterReports::hosted, ClusterReports.Hosted.NONE)
-                        .haAssets();
+        return cluster == null ? 0 : cluster.hosted().haAssets();
     }
 
     private void meta(ObjectNode page, String field) {

@@ -7,6 +7,7 @@ import java.util.Collections;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.BiConsumer;
 
 /** Which loop of this node has which of an account's streams. The loop of a stream writes its entry; any thread reads. */
 public final class StreamDirectory {
@@ -24,6 +25,9 @@ public final class StreamDirectory {
 
     private final ConcurrentSkipListMap<String, Entry> led = new ConcurrentSkipListMap<>();
     private final ConcurrentMap<String, Reader> readers = new ConcurrentHashMap<>();
+
+    /** Guarded by this. */
+    private final SubjectTree subjects = new SubjectTree();
 
     /** These three are written under the lock of this object. */
     private volatile int size;
@@ -52,6 +56,10 @@ public final class StreamDirectory {
     private synchronized void count(Entry entry, int sign) {
         long reserved = sign * Math.max(0, entry.config().maxBytes());
         size += sign;
+        BiConsumer<String, String> change = sign > 0 ? subjects::add : subjects::remove;
+        entry.config()
+                .subjects()
+                .forEach(subject -> change.accept(subject, entry.config().name()));
         if (entry.config().storage() == StorageType.MEMORY) {
             reservedMemory += reserved;
         } else {
@@ -71,6 +79,11 @@ public final class StreamDirectory {
     /** The stream of this name, or null when it is not led here. */
     public Entry get(String name) {
         return led.get(name);
+    }
+
+    /** A stream led here, other than {@code without}, whose subjects overlap with this one; null when there is none. */
+    public synchronized String overlapping(String subject, String without) {
+        return subjects.overlapping(subject, without);
     }
 
     /** The loop that leads the stream or else answers its reads, or {@link #NOWHERE}. */

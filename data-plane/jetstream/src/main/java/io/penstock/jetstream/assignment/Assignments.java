@@ -6,9 +6,8 @@ import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.ToIntFunction;
 
-/** What the cluster's metadata says of streams, as far as this node has heard. Asked on the loop. */
+/** What the cluster's metadata says of streams, as far as one loop has heard. Asked on that loop. */
 public interface Assignments {
     /** The assignment of a stream, or null. */
     StreamAssignment get(String account, String stream);
@@ -53,13 +52,16 @@ public interface Assignments {
     }
 
     /**
-     * Whether every node of a group may carry one more consumer with replicas.
+     * Takes a place under {@code max_ha_assets} for one more replicated consumer, on every node of a group.
      *
-     * @param coming how many are on their way to a node, by its name
+     * @return false when one of the nodes has none left
      */
-    default boolean takesHaAsset(String group, ToIntFunction<String> coming) {
+    default boolean admitHaAsset(String group) {
         return true;
     }
+
+    /** Gives the place back, once the consumer's record has its outcome: if it was applied, the group counts it by then. */
+    default void releaseHaAsset(String group) {}
 
     /** Whether this node was removed from the cluster: what it knows of it is of the past. */
     default boolean expelled() {

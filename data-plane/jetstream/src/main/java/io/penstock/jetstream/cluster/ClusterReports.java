@@ -5,58 +5,53 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.Replica;
 import io.penstock.consensus.ReplicatedLog.Role;
-import io.penstock.jetstream.api.request.ClusterViews;
-import io.penstock.jetstream.assignment.Assignments;
+import io.penstock.jetstream.account.PeerViews;
 import io.penstock.jetstream.assignment.StreamAssignment;
-import io.penstock.jetstream.cluster.hosting.GroupHosting;
-import io.penstock.jetstream.cluster.hosting.HaAssets;
+import io.penstock.jetstream.cluster.hosting.ContentsMeter;
+import io.penstock.jetstream.cluster.hosting.LocalGroups;
+import io.penstock.jetstream.cluster.hosting.NodeContents;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
 import io.penstock.jetstream.cluster.membership.MembershipStatus;
 import io.penstock.jetstream.cluster.meta.GroupEntry;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
-import io.penstock.jetstream.cluster.meta.MetaState;
 import io.penstock.jetstream.cluster.meta.NodeEntry;
 import io.penstock.jetstream.cluster.placement.PlacementCandidates;
 import io.penstock.jetstream.cluster.rpc.NodeStatus;
-import io.penstock.jetstream.host.GroupHost;
-import io.penstock.jetstream.host.HostedGroup;
-import io.penstock.jetstream.state.StreamMachine;
-import io.penstock.protocol.jetstream.DesiredCluster;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.PeerInfo;
-import io.penstock.protocol.jetstream.StorageType;
-import io.penstock.storage.StreamState;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.zip.CRC32C;
 
-/** What monitoring shows of the cluster. Called on the loop. */
+/** What monitoring shows of the cluster. Called on the control loop. */
 public final class ClusterReports {
-    private final GroupHost host;
     private final MetaMachine machine;
-    private final GroupHosting groups;
+    private final LocalGroups groups;
+    private final ContentsMeter meter;
     private final PlacementCandidates nodes;
     private final ClusterSettings settings;
-    private final MembershipStatus standing;
+    private final MembershipStatus membership;
+    private final Readiness readiness;
 
     public ClusterReports(
-            GroupHost host,
             MetaMachine machine,
-            GroupHosting groups,
+            LocalGroups groups,
+            ContentsMeter meter,
             PlacementCandidates nodes,
             ClusterSettings settings,
-            MembershipStatus standing) {
-        this.standing = standing;
-        this.host = host;
+            MembershipStatus membership,
+            Readiness readiness) {
         this.machine = machine;
         this.groups = groups;
+        this.meter = meter;
         this.nodes = nodes;
         this.settings = settings;
+        this.membership = membership;
+        this.readiness = readiness;
     }
 
     /** The metadata's group, as {@code meta_cluster} shows it. */
@@ -65,7 +60,7 @@ public final class ClusterReports {
         node.put("name", settings.cluster());
         String leader = machine.leader();
         if (!leader.isEmpty()) {
-            node.put("leader", leader).put("peer", ClusterViews.shortName(leader));
+            node.put("leader", leader).put("peer", PeerViews.shortName(leader));
         }
         RaftGroup log = machine.log();
         List<Replica> replicas = log == null ? List.of() : log.replicas();
@@ -93,7 +88,7 @@ public final class ClusterReports {
                 offline,
                 Math.max(0, replica.lastSeenNanos()),
                 Math.max(0, replica.lag()),
-                ClusterViews.shortName(replica.node()));
+                PeerViews.shortName(replica.node()));
     }
 
     /** What keeps the metadata from being served, in the words clients know; null when nothing does. */
@@ -101,7 +96,7 @@ public final class ClusterReports {
         if (!machine.started()) {
             return "JetStream is still recovering meta layer";
         }
-        if (standing.isRemoved()) {
+        if (membership.isRemoved()) {
             return "this server was removed from the cluster: empty its store directory to bring it back";
         }
         return machine.leader().isEmpty() ? "JetStream has not established contact with a meta leader" : null;
@@ -151,45 +146,25 @@ public final class ClusterReports {
         return machine.leading() && whole.containsAll(machine.state().groups().keySet());
     }
 
-    /** What this node carries. */
+    /** What this node carried at the last scan, which runs once a second. */
     public Hosted hosted() {
-        long memory = 0;
-        long storage = 0;
-        long reservedMemory = 0;
-        long reservedStorage = 0;
-        long streams = 0;
-        long consumers = 0;
-        long messages = 0;
-        for (HostedGroup engine : host.groups()) {
-            for (StreamMachine stream : engine.streams().all()) {
-                StreamState state = stream.store().state();
-                boolean inMemory = stream.config().storage() == StorageType.MEMORY && !engine.replicated();
-                memory += inMemory ? state.bytes() : 0;
-                storage += inMemory ? 0 : state.bytes();
-                // As on a node alone, an account without JetStream reserves nothing.
-                long reserved = host.enabled(stream.account()) == null
-                        ? 0
-                        : Math.max(0, stream.config().maxBytes());
-                reservedMemory += inMemory ? reserved : 0;
-                reservedStorage += inMemory ? 0 : reserved;
-                streams++;
-                consumers += stream.consumers().size();
-                messages += state.messages();
-            }
+        if (meter.latest() == null) {
+            return Hosted.NONE;
         }
+        NodeContents.Totals totals = meter.latest().totals();
         return new Hosted(
-                memory,
-                storage,
-                reservedMemory,
-                reservedStorage,
-                streams,
-                consumers,
-                messages,
-                memory + storage,
-                HaAssets.carried(host));
+                totals.memory().stored(),
+                totals.files().stored(),
+                totals.memory().reserved(),
+                totals.files().reserved(),
+                totals.streams(),
+                totals.consumers(),
+                totals.messages(),
+                totals.memory().stored() + totals.files().stored(),
+                totals.haAssets());
     }
 
-    /** A checksum of the metadata: equal on nodes that have applied the same entries. */
+    /** A checksum of the metadata: equal on nodes that have applied the same entries. Costs all streams. */
     public long digest() {
         CRC32C crc = new CRC32C();
         crc.update(machine.state().encode());
@@ -207,32 +182,6 @@ public final class ClusterReports {
         return found == null ? List.of() : machine.state().replicas(found.group());
     }
 
-    /** As {@link Assignments#desired}. */
-    public Assignments.Desired desired(StreamMachine stream) {
-        StreamAssignment found =
-                machine.state().stream(stream.account(), stream.config().name());
-        if (found == null || found.generation() != stream.generation() || found.version() < stream.version()) {
-            return null;
-        }
-        MetaState.Move move = machine.state().move(found);
-        if (move == null) {
-            return found.version() == stream.version() ? null : new Assignments.Desired(found.config(), null);
-        }
-        List<DesiredCluster.Peer> peers = machine.state().replicas(found.target()).stream()
-                .map(node -> new DesiredCluster.Peer(node, !nodes.online(node), ClusterViews.shortName(node)))
-                .toList();
-        boolean quorum = peers.stream().filter(peer -> !peer.offline()).count() * 2 > peers.size();
-        return new Assignments.Desired(
-                move.desired(),
-                new DesiredCluster(
-                        GoTime.instant(move.since()),
-                        settings.cluster(),
-                        peers,
-                        new DesiredCluster.Origin(
-                                found.config().numReplicas(), found.config().placement()),
-                        quorum ? DesiredCluster.Status.COPYING : DesiredCluster.Status.NO_QUORUM));
-    }
-
     /** Whether this node leads the metadata. */
     public boolean leadsMeta() {
         return machine.leading();
@@ -240,17 +189,7 @@ public final class ClusterReports {
 
     /** What keeps this node from serving its streams, or new ones, or null when nothing does. */
     public String behind() {
-        for (String name : groups.groups()) {
-            if (groups.log(name).leader().isEmpty()) {
-                Optional<StreamAssignment> first =
-                        machine.state().inGroup(name).stream().findFirst();
-                if (first.isPresent()) {
-                    return "JetStream stream '" + first.get().account() + " > " + first.get().stream()
-                            + "' is not current: group " + name + " has no leader";
-                }
-            }
-        }
-        return new Readiness(host, machine, groups, nodes, settings).problem();
+        return readiness.problem();
     }
 
     /**
@@ -263,7 +202,7 @@ public final class ClusterReports {
         if (machine.log() != null) {
             all.put(MetaMachine.GROUP, machine.log());
         }
-        groups.groups().forEach(name -> all.put(name, groups.log(name)));
+        groups.all().forEach(group -> all.put(group.name(), group.log()));
         ObjectNode node = JetStreamJson.object();
         all.forEach((name, log) -> {
             if (wanted.isEmpty() || wanted.equals(name)) {
@@ -274,12 +213,11 @@ public final class ClusterReports {
     }
 
     private ObjectNode raft(String name, RaftGroup log, String systemAccount) {
-        HostedGroup engine = host.group(name);
-        long since = engine == null ? machine.leaderSince() : engine.context().leaderSince();
+        long since = name.equals(MetaMachine.GROUP) ? machine.leaderSince() : groups.leaderSince(name);
         List<Replica> replicas = log.replicas();
         long voters = replicas.stream().filter(Replica::voter).count();
         ObjectNode node = JetStreamJson.object();
-        node.put("id", ClusterViews.shortName(settings.name()));
+        node.put("id", PeerViews.shortName(settings.name()));
         node.put("state", state(log.role()));
         node.put("size", replicas.size());
         node.put("quorum_needed", voters / 2 + 1);
@@ -290,7 +228,7 @@ public final class ClusterReports {
         node.put("committed", log.appliedIndex());
         node.put("applied", log.appliedIndex());
         if (!log.leader().isEmpty()) {
-            node.put("leader", ClusterViews.shortName(log.leader()));
+            node.put("leader", PeerViews.shortName(log.leader()));
         }
         if (since > 0) {
             node.put("leader_since", GoTime.format(GoTime.instant(since)));
@@ -298,7 +236,7 @@ public final class ClusterReports {
         node.put("ever_had_leader", since > 0);
         node.put("term", log.term());
         if (!ballot.votedFor().isEmpty()) {
-            node.put("voted_for", ClusterViews.shortName(ballot.votedFor()));
+            node.put("voted_for", PeerViews.shortName(ballot.votedFor()));
         }
         node.put("pterm", log.term());
         node.put("pindex", log.lastIndex());
@@ -314,7 +252,7 @@ public final class ClusterReports {
             if (replica.node().equals(settings.name())) {
                 continue;
             }
-            ObjectNode peer = peers.putObject(ClusterViews.shortName(replica.node()));
+            ObjectNode peer = peers.putObject(PeerViews.shortName(replica.node()));
             peer.put("name", replica.node()).put("known", true);
             if (replica.lag() >= 0) {
                 peer.put("last_replicated_index", Math.max(0, log.lastIndex() - replica.lag()));

@@ -1,50 +1,60 @@
 package io.penstock.jetstream.cluster;
 
-import io.penstock.consensus.RaftGroup;
-import io.penstock.jetstream.cluster.hosting.GroupHosting;
+import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.cluster.hosting.LocalGroup;
+import io.penstock.jetstream.cluster.hosting.LocalGroups;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
 import io.penstock.jetstream.cluster.meta.GroupEntry;
+import io.penstock.jetstream.cluster.meta.GroupIndex;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
-import io.penstock.jetstream.cluster.meta.MetaRecord;
 import io.penstock.jetstream.cluster.meta.MetaState;
 import io.penstock.jetstream.cluster.placement.GroupPlacer;
 import io.penstock.jetstream.cluster.placement.Placement;
 import io.penstock.jetstream.cluster.placement.PlacementCandidates;
-import io.penstock.jetstream.host.GroupHost;
-import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.host.GroupHosts;
 import java.util.List;
-import java.util.Random;
 
 /**
- * Whether a cluster that was just formed, or a node that was just started, can do what is asked of it: a stream that is
- * created must not have to wait for groups to be made and leaders to be found. Called on the loop.
+ * Whether this node can do what is asked of it: a new stream must not have to wait for groups to be made and leaders to be
+ * elected. Called on the control loop.
  */
-final class Readiness {
+public final class Readiness {
     /** Fewer nodes have no groups until somebody asks for replicas. */
     private static final int NODES_WITH_GROUPS = 3;
 
-    private final GroupHost host;
+    private final GroupHosts hosts;
     private final MetaMachine machine;
-    private final GroupHosting groups;
+    private final LocalGroups groups;
     private final PlacementCandidates nodes;
+    private final GroupPlacer placer;
     private final ClusterSettings settings;
 
-    Readiness(
-            GroupHost host,
+    public Readiness(
+            GroupHosts hosts,
             MetaMachine machine,
-            GroupHosting groups,
+            LocalGroups groups,
             PlacementCandidates nodes,
+            GroupPlacer placer,
             ClusterSettings settings) {
-        this.host = host;
+        this.hosts = hosts;
         this.machine = machine;
         this.groups = groups;
         this.nodes = nodes;
+        this.placer = placer;
         this.settings = settings;
     }
 
-    /** What is still to come, or null when all is there. */
+    /** What keeps this node from serving its streams, or new ones; null when nothing does. */
     String problem() {
         MetaState state = machine.state();
+        for (LocalGroup group : groups.all()) {
+            GroupIndex streams = state.groupStreams(group.name());
+            if (group.log().leader().isEmpty() && streams.size() > 0) {
+                StreamAssignment first = streams.all().iterator().next();
+                return "JetStream stream '" + first.account() + " > " + first.stream() + "' is not current: group "
+                        + group.name() + " has no leader";
+            }
+        }
         if (state.origin() == 0) {
             return "the cluster is being founded";
         }
@@ -68,21 +78,19 @@ final class Readiness {
                 }
             }
         }
-        // Only asked for: the metadata's leader makes them by itself.
-        MetaRecord.GroupSet next = new GroupPlacer(machine, nodes, new Random()).missingDefault();
-        return next == null ? null : "the cluster's groups are still being made";
+        return placer.missingDefault() == null ? null : "the cluster's groups are still being made";
     }
 
     private String leaderless(MetaState state) {
-        for (GroupEntry group : state.groups().values()) {
-            if (group.target().contains(settings.name())) {
-                RaftGroup log = groups.log(group.name());
-                if (log == null || log.leader().isEmpty()) {
-                    return "group " + group.name() + " has no leader";
+        for (GroupEntry entry : state.groups().values()) {
+            if (entry.target().contains(settings.name())) {
+                LocalGroup group = groups.get(entry.name());
+                String leader = group == null ? "" : group.log().leader();
+                if (leader.isEmpty()) {
+                    return "group " + entry.name() + " has no leader";
                 }
-                HostedGroup engine = host.group(group.name());
-                if (log.leader().equals(settings.name()) && (engine == null || !engine.leading())) {
-                    return "this server is about to lead group " + group.name();
+                if (leader.equals(settings.name()) && !hosts.groups().leads(entry.name())) {
+                    return "this server is about to lead group " + entry.name();
                 }
             }
         }

@@ -64,7 +64,7 @@ public final class GroupApplier implements GroupContext, ReplicatedLog.StateMach
     private volatile boolean stopped;
     private boolean writable;
     private String leader = "";
-    private long leaderSince;
+    private volatile long leaderSince;
     private long leaderSinceSteady;
 
     /** @param assignments gives null on a node alone */

@@ -1,14 +1,17 @@
 package io.penstock.jetstream.host;
 
-import io.penstock.jetstream.assignment.Assignments;
 import java.util.concurrent.CompletableFuture;
 
 /** The cluster's metadata at work on this node. */
-public interface ClusterMember extends Assignments, StreamCatalog {
-    /** Begins: opens the groups this node takes part in, tells of streams. On the loop. */
-    void start();
+public interface ClusterMember {
+    /**
+     * Begins. On the control loop.
+     *
+     * @return completes when the groups that this node has on its disk are open, or fails when one cannot be opened
+     */
+    CompletableFuture<Void> start();
 
-    /** Ends, before the engines do. On the loop. */
+    /** Ends, before the groups do. On the control loop. */
     void stop();
 
     /** Has the metadata's log let go of what it can: the journal has grown too long. Any thread. */

@@ -1,9 +1,9 @@
 package io.penstock.jetstream.host;
 
-import io.penstock.jetstream.account.Interest;
 import io.penstock.jetstream.account.Restrictions;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.stream.PubAcks;
+import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -28,7 +28,8 @@ public final class DroppedPublishes {
         hosts.control().loop().execute(() -> {
             waitingAnswers.decrementAndGet();
             HostedAccount account = hosts.control().enabled(accountName);
-            StreamConfig stream = account == null ? null : streamFor(accountName, subject);
+            StreamConfig stream =
+                    account == null ? null : hosts.catalog().streamFor(accountName, Subjects.toUtf8(subject));
             if (stream != null
                     && !stream.noAck()
                     && account.context().restriction().blocksGrowth()) {
@@ -36,12 +37,5 @@ public final class DroppedPublishes {
                 account.send(reply, null, Headers.NONE, new PubAcks(stream.name(), "").refused(error));
             }
         });
-    }
-
-    private StreamConfig streamFor(String account, String subject) {
-        return hosts.catalog().configs(account).stream()
-                .filter(config -> Interest.covers(config.subjects(), subject))
-                .findFirst()
-                .orElse(null);
     }
 }

@@ -6,9 +6,11 @@ import io.penstock.jetstream.group.PeerQuestion;
 import io.penstock.jetstream.group.PeerRequests;
 import io.penstock.jetstream.move.Exporter;
 import java.util.Collection;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.stream.Stream;
 
 /** All groups of a node, whichever loop they are on, and the questions that replicas ask each other. Any thread. */
 public final class GroupRegistry implements PeerRequests {
@@ -57,6 +59,13 @@ public final class GroupRegistry implements PeerRequests {
     public boolean leads(String group) {
         HostedGroup replica = replicated.get(group);
         return replica == null ? group.equals(GroupName.soloOf(self)) && solo.leading() : replica.leading();
+    }
+
+    /** The groups that this node leads, by their names in the metadata. */
+    public List<String> led() {
+        return Stream.concat(replicated.keySet().stream(), Stream.of(GroupName.soloOf(self)))
+                .filter(this::leads)
+                .toList();
     }
 
     @Override

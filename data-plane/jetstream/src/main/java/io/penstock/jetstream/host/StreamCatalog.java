@@ -4,7 +4,6 @@ import io.penstock.jetstream.backup.RestoreTarget;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StreamConfig;
-import java.util.List;
 
 /**
  * Knows all streams of the accounts, and answers the requests that no stream's leader on this node answers. One
@@ -29,8 +28,8 @@ public interface StreamCatalog {
         throw JsError.STREAM_RESTORE.raise("nobody here places streams in the cluster");
     }
 
-    /** The configurations of an account's streams on all nodes. */
-    default List<StreamConfig> configs(String account) {
-        return List.of();
+    /** The account's stream, on any node, that takes messages of this subject; null when there is none. */
+    default StreamConfig streamFor(String account, String subject) {
+        return null;
     }
 }

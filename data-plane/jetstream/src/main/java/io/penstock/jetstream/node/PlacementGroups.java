@@ -156,12 +156,6 @@ public final class PlacementGroups implements GroupHosting {
         return open == null ? null : open.log;
     }
 
-    /** The names of the groups this node takes part in. */
-    @Override
-    public List<String> groups() {
-        return List.copyOf(groups.keySet());
-    }
-
     /** A last round of checkpoints of all groups; completes with whether all are durable. Any thread. */
     public CompletableFuture<Boolean> checkpoint() {
         CompletableFuture<Boolean> done = new CompletableFuture<>();

@@ -152,6 +152,12 @@ public final class AccountStreams {
         return amounts;
     }
 
+    /** As {@link #amounts} for one stream; null when it is neither led nor readable here. */
+    public StreamAmount amount(QuotaKey key, String name) {
+        StreamMachine machine = machine(name);
+        return machine == null ? null : amount(key, machine, led.get(name));
+    }
+
     private static StreamAmount amount(QuotaKey key, StreamMachine machine, StreamLeader leader) {
         long amount = key.resource() == QuotaKey.Resource.CONSUMERS
                 ? machine.consumers().size()

@@ -7,30 +7,38 @@ import java.util.Map;
 
 /**
  * Runs the changes of an account's streams one at a time, so that each is checked against the outcome of the one before.
- * The account's further requests wait meanwhile in their own queue, which bounds this one. Owned by the control loop.
+ * Owned by the control loop.
  */
-final class ChangeQueue {
+public final class ChangeQueue {
     private final Map<String, ArrayDeque<Runnable>> waiting = new HashMap<>();
+    private final InFlight inFlight;
+
+    /** @param maxChanges with so many changes under way or waiting, no further request of the account is read */
+    public ChangeQueue(int maxChanges) {
+        this.inFlight = new InFlight(maxChanges);
+    }
 
     /** Runs a change when those before it are done. It must call {@link #done}. */
-    void add(HostedAccount account, Runnable change) {
+    public void add(HostedAccount account, Runnable change) {
+        assert account.host().loop().inLoop();
+        inFlight.begin(account);
         ArrayDeque<Runnable> queue = waiting.get(account.name());
         if (queue == null) {
             waiting.put(account.name(), new ArrayDeque<>());
-            account.requests().pause();
             change.run();
         } else {
             queue.add(change);
         }
     }
 
-    void done(HostedAccount account) {
+    public void done(HostedAccount account) {
+        assert account.host().loop().inLoop();
         Runnable next = waiting.get(account.name()).poll();
         if (next == null) {
             waiting.remove(account.name());
-            account.requests().resume();
         } else {
             account.host().execute(next);
         }
+        inFlight.end(account);
     }
 }

@@ -23,7 +23,7 @@ final class RestoredAlone implements RestoreTarget {
         this.limits = limits;
         this.queue = queue;
         this.account = account;
-        this.config = limits.rules(account, given, false).check(given);
+        this.config = StreamAdmission.forRestore(account, given);
         if (config.numReplicas() > 1) {
             throw JsError.STREAM_REPLICAS_NOT_SUPPORTED.raise();
         }
@@ -39,7 +39,7 @@ final class RestoredAlone implements RestoreTarget {
         if (account.context().shared().directory().get(config.name()) != null) {
             throw JsError.STREAM_NAME_EXIST_RESTORE_FAILED.raise();
         }
-        StandaloneLimits.checkOverlap(account, config.name(), config);
+        StandaloneLimits.checkOverlap(account, config);
         limits.checkLimits(account, config, null);
         Resources.checkRestore(account.context(), config, bytes);
     }

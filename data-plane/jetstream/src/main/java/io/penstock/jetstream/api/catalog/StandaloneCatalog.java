@@ -1,12 +1,10 @@
 package io.penstock.jetstream.api.catalog;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.jetstream.account.StreamDirectory;
 import io.penstock.jetstream.api.request.Calls;
-import io.penstock.jetstream.api.request.Pages;
 import io.penstock.jetstream.api.request.Requests;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.request.Views;
@@ -15,21 +13,21 @@ import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.host.StreamCatalog;
-import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.InvalidJsonException;
-import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.StreamConfig;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /** The streams of a node outside a cluster, as the accounts' directories have them. Owned by the control loop. */
 public final class StandaloneCatalog implements StreamCatalog {
     private final GroupHosts hosts;
     private final boolean strict;
-    private final ChangeQueue queue = new ChangeQueue();
+
+    /** An account's next request waits for its change or list, and so sees the outcome. */
+    private final ChangeQueue queue = new ChangeQueue(1);
+
+    private final InFlight lists = new InFlight(1);
     private final StandaloneLimits limits;
     private final StandaloneChanges changes;
 
@@ -69,61 +67,45 @@ public final class StandaloneCatalog implements StreamCatalog {
     }
 
     private void names(ApiCall call) throws InvalidJsonException {
-        Requests.StreamsPaged request = Calls.optional(call, Requests.StreamsPaged.class, strict);
-        List<String> all = matching(call, request.subject());
-        int from = Pages.from(request.offset(), all.size());
-        ObjectNode fields = Pages.page(all.size(), from, Views.NAMES_PAGE);
-        if (from > 0 && from == all.size()) {
-            fields.putNull("streams");
-        } else {
-            Pages.slice(all, from, Views.NAMES_PAGE).forEach(fields.putArray("streams")::add);
-        }
-        Responder.ok(call, "stream_names_response", fields);
+        page(call, Views.NAMES_PAGE, page -> {
+            lists.end(call.account());
+            page.answerNames(call, entry -> entry.config().name());
+        });
     }
 
     private void list(ApiCall call) throws InvalidJsonException {
+        page(call, Views.LIST_PAGE, page -> {
+            List<String> names =
+                    page.streams().stream().map(entry -> entry.config().name()).toList();
+            LocalInfos.gather(hosts, call.account().name(), names, found -> {
+                lists.end(call.account());
+                ObjectNode fields = page.fields();
+                fields.putArray("streams").addAll(found.values());
+                Responder.ok(call, "stream_list_response", fields);
+            });
+        });
+    }
+
+    private void page(ApiCall call, int limit, Consumer<StreamPage<StreamDirectory.Entry>> done)
+            throws InvalidJsonException {
         Requests.StreamsPaged request = Calls.optional(call, Requests.StreamsPaged.class, strict);
-        List<String> all = matching(call, request.subject());
-        int from = Pages.from(request.offset(), all.size());
-        List<String> names = Pages.slice(all, from, Views.LIST_PAGE);
-        String account = call.account().name();
-        call.account().requests().pause();
-        hosts.gather(
-                hosts.withAccount(account), host -> infos(host.account(account), names), hosts.control(), found -> {
-                    call.account().requests().resume();
-                    TreeMap<String, JsonNode> sorted = new TreeMap<>();
-                    found.forEach(sorted::putAll);
-                    ObjectNode fields = Pages.page(all.size(), from, Views.LIST_PAGE);
-                    fields.putArray("streams").addAll(sorted.values());
-                    Responder.ok(call, "stream_list_response", fields);
-                });
-    }
-
-    private static Map<String, JsonNode> infos(HostedAccount account, List<String> names) {
-        Map<String, JsonNode> infos = new HashMap<>();
-        for (String name : names) {
-            StreamLeader stream = account.stream(name);
-            if (stream != null) {
-                infos.put(name, JetStreamJson.tree(Views.stream(stream, false, false, null, null)));
-            }
-        }
-        return infos;
-    }
-
-    private List<String> matching(ApiCall call, String subject) {
-        String wire = subject == null || subject.isEmpty() ? null : Subjects.fromUtf8(subject);
-        return configs(call.account().name()).stream()
-                .filter(config -> wire == null
-                        || config.subjects().stream().anyMatch(own -> Subjects.overlap(Subjects.fromUtf8(own), wire)))
-                .map(StreamConfig::name)
-                .toList();
+        HostedAccount account = call.account();
+        lists.begin(account);
+        StreamPage.find(
+                account,
+                request,
+                limit,
+                account.context().shared().directory().entries().iterator(),
+                StreamDirectory.Entry::config,
+                done);
     }
 
     @Override
-    public List<StreamConfig> configs(String account) {
-        return hosts.accounts().get(account).directory().entries().stream()
-                .map(StreamDirectory.Entry::config)
-                .toList();
+    public StreamConfig streamFor(String account, String subject) {
+        StreamDirectory directory = hosts.accounts().get(account).directory();
+        String name = directory.overlapping(subject, "");
+        StreamDirectory.Entry entry = name == null ? null : directory.get(name);
+        return entry == null ? null : entry.config();
     }
 
     @Override

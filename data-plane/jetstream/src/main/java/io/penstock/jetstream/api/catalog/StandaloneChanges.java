@@ -1,12 +1,9 @@
 package io.penstock.jetstream.api.catalog;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.jetstream.account.AccountQuotas;
 import io.penstock.jetstream.account.StreamDirectory;
-import io.penstock.jetstream.api.request.AccountPolicy;
 import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.DeletionProtection;
-import io.penstock.jetstream.api.request.DryRun;
 import io.penstock.jetstream.api.request.RequestBodies;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.request.Views;
@@ -22,15 +19,10 @@ import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.binary.ByteWriter;
-import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
-import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StreamConfig;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Creates, changes and deletes streams on a node alone. The control loop checks a change against the account's other streams;
@@ -54,18 +46,13 @@ final class StandaloneChanges {
     }
 
     void create(ApiCall call, String name) throws InvalidJsonException {
-        RequestBodies.StreamRequest request = RequestBodies.stream(call, name, options.strict());
+        RequestBodies.StreamRequest request = StreamAdmission.readCreate(call, name);
         HostedAccount account = call.account();
-        if (request.config().sealed()) {
-            throw JsError.STREAM_INVALID_CONFIG.raise("stream configuration for create can not be sealed");
-        }
-        begin(call, CREATE, change -> {
+        StreamChange.begin(queue, call, CREATE, change -> {
             StreamDirectory.Entry existing =
                     account.context().shared().directory().get(name);
-            StreamConfig wanted =
-                    AccountPolicy.create(account, existing == null ? null : existing.config(), request.config());
             StreamConfig config =
-                    limits.rules(account, wanted, request.pedantic()).check(wanted);
+                    StreamAdmission.forCreate(account, existing == null ? null : existing.config(), request);
             if (config.numReplicas() > 1) {
                 throw JsError.STREAM_REPLICAS_NOT_SUPPORTED.raise();
             }
@@ -82,24 +69,20 @@ final class StandaloneChanges {
         });
     }
 
-    private void createNew(Change change, StreamConfig config) {
-        HostedAccount account = change.call.account();
+    private void createNew(StreamChange change, StreamConfig config) {
+        HostedAccount account = change.call().account();
         String name = config.name();
-        StandaloneLimits.checkOverlap(account, name, config);
+        StandaloneLimits.checkOverlap(account, config);
         limits.checkLimits(account, config, null);
-        ApiError noMemory = account.context().memoryRefusal(0);
-        if (noMemory != null) {
-            throw new JsException(noMemory);
-        }
         byte[] body = new ByteWriter(512)
                 .text(account.name())
                 .block(JetStreamJson.write(config))
                 .toBytes();
-        change.withRoom(null, config, () -> {
+        withRoom(change, null, config, () -> {
             HostedGroup solo = hosts.groups().solo().choose(account.name(), name);
             change.on(
                     hosts.of(solo),
-                    moved -> solo.context().propose(RecordType.STREAM_CREATE, 0, body, change.outcome(moved, () -> {
+                    moved -> solo.context().propose(RecordType.STREAM_CREATE, 0, body, outcome(change, moved, () -> {
                         created(moved, name);
                         moved.account().advisories().stream("CREATED", name, "create");
                     })));
@@ -114,20 +97,20 @@ final class StandaloneChanges {
     void update(ApiCall call, String name) throws InvalidJsonException {
         RequestBodies.StreamRequest request = RequestBodies.update(call, name, options.strict());
         HostedAccount account = call.account();
-        begin(
+        StreamChange.begin(
+                queue,
                 call,
                 UPDATE,
                 change -> change.on(hostOf(call, name), moved -> {
                     StreamLeader stream = Calls.stream(moved, name);
                     StreamConfig before = stream.machine().config();
-                    StreamConfig wanted = AccountPolicy.update(moved, before, request.config());
-                    StreamConfig config = limits.rules(moved.account(), wanted, request.pedantic())
-                            .checkUpdate(before, wanted);
-                    StandaloneLimits.checkOverlap(moved.account(), name, config);
+                    StreamConfig config = StreamAdmission.forUpdate(moved, before, request);
+                    StandaloneLimits.checkOverlap(moved.account(), config);
                     ConsumerLimitChanges.check(stream.machine(), config);
                     change.on(hosts.control(), back -> {
                         limits.checkLimits(account, config, before);
-                        change.withRoom(
+                        withRoom(
+                                change,
                                 before,
                                 config,
                                 () -> change.on(
@@ -136,10 +119,10 @@ final class StandaloneChanges {
                 }));
     }
 
-    private static void propose(Change change, ApiCall call, StreamLeader stream, StreamConfig config) {
+    private static void propose(StreamChange change, ApiCall call, StreamLeader stream, StreamConfig config) {
         byte[] body = new ByteWriter(512).block(JetStreamJson.write(config)).toBytes();
         DeferredCleanup.propose(
-                stream.group(), stream.machine(), RecordType.STREAM_UPDATE, body, change.outcome(call, () -> {
+                stream.group(), stream.machine(), RecordType.STREAM_UPDATE, body, outcome(change, call, () -> {
                     Responder.ok(call, UPDATE, JetStreamJson.tree(Views.stream(stream, true, false, null, null)));
                     call.account().advisories().stream("UPDATED", config.name(), "modify");
                 }));
@@ -147,7 +130,8 @@ final class StandaloneChanges {
 
     void delete(ApiCall call, String name) {
         Calls.expectEmpty(call);
-        begin(
+        StreamChange.begin(
+                queue,
                 call,
                 DELETE,
                 change -> change.on(hostOf(call, name), moved -> {
@@ -158,7 +142,7 @@ final class StandaloneChanges {
                     }
                     DeletionProtection.checkDelete(moved, stream.machine().config());
                     stream.group()
-                            .propose(RecordType.STREAM_DELETE, stream.id(), new byte[0], change.outcome(moved, () -> {
+                            .propose(RecordType.STREAM_DELETE, stream.id(), new byte[0], outcome(change, moved, () -> {
                                 Responder.success(moved, DELETE);
                                 moved.account().advisories().stream("DELETED", name, "delete");
                             }));
@@ -174,84 +158,28 @@ final class StandaloneChanges {
         return hosts.byIndex(entry.loop());
     }
 
-    private void begin(ApiCall call, String type, Consumer<Change> first) {
-        Change change = new Change(call, type);
-        queue.add(call.account(), () -> change.step(call, same -> first.accept(change)));
+    private void withRoom(StreamChange change, StreamConfig before, StreamConfig config, Runnable next) {
+        change.atEnd(limits.promise(config, before));
+        change.withRoom(before, config, next);
     }
 
-    /** One change under way. Its steps run one after the other, on any loop; a step that throws ends it with an error. */
-    private final class Change {
-        private final ApiCall call;
-        private final String type;
-
-        /** Owned by the control loop. */
-        private final List<Runnable> releases = new ArrayList<>(2);
-
-        Change(ApiCall call, String type) {
-            this.call = call;
-            this.type = type;
-        }
-
-        void on(GroupHost host, Consumer<ApiCall> step) {
-            call.continueOn(host, moved -> step(moved, step));
-        }
-
-        void step(ApiCall at, Consumer<ApiCall> step) {
-            try {
-                step.accept(at);
-            } catch (RuntimeException e) {
-                end();
-                Responder.failed(at, type, e);
-            }
-        }
-
-        /** Goes on once the account's pooled limits have room, unless it is a dry run. On the control loop. */
-        void withRoom(StreamConfig before, StreamConfig config, Runnable next) {
-            releases.add(limits.promise(config, before));
-            Consumer<AccountQuotas.Hold> granted = hold -> {
-                releases.add(hold::release);
-                if (DryRun.answered(call, type, config)) {
-                    end();
+    /** Ends the change at its record's outcome, and answers on the loop of {@code call}. */
+    private static Waiter outcome(StreamChange change, ApiCall call, Runnable success) {
+        return new Waiter() {
+            @Override
+            public void applied(ApplyResult result) {
+                change.end();
+                if (result instanceof ApplyResult.Refused refused) {
+                    Responder.refused(call, change.type(), refused);
                 } else {
-                    next.run();
+                    success.run();
                 }
-            };
-            Consumer<ApiError> refused = error -> {
-                end();
-                Responder.error(call, type, error);
-            };
-            if (before == null) {
-                call.account().quotas().addStream(config, 0, 0, granted, refused);
-            } else {
-                call.account().quotas().changeStream(before, config, granted, refused);
             }
-        }
 
-        Waiter outcome(ApiCall at, Runnable success) {
-            return new Waiter() {
-                @Override
-                public void applied(ApplyResult result) {
-                    end();
-                    if (result instanceof ApplyResult.Refused refused) {
-                        Responder.refused(at, type, refused);
-                    } else {
-                        success.run();
-                    }
-                }
-
-                @Override
-                public void unknown(Throwable cause) {
-                    end();
-                }
-            };
-        }
-
-        /** Lets the account's next request go on. Any loop. */
-        void end() {
-            hosts.control().execute(() -> {
-                releases.forEach(Runnable::run);
-                queue.done(call.account());
-            });
-        }
+            @Override
+            public void unknown(Throwable cause) {
+                change.end();
+            }
+        };
     }
 }

@@ -1,2 +1,2 @@
-/** Creates, changes, deletes and lists streams on a node outside a cluster. */
+/** Creates, changes, deletes and lists streams: the steps and checks that a cluster shares, and the catalog of a node alone. */
 package io.penstock.jetstream.api.catalog;

@@ -1,145 +1,169 @@
 package io.penstock.jetstream.api.cluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.api.catalog.ChangeQueue;
 import io.penstock.jetstream.assignment.StreamAssignment;
-import io.penstock.jetstream.cluster.membership.ClusterSettings;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
 import io.penstock.jetstream.cluster.meta.MetaRecord;
 import io.penstock.jetstream.cluster.meta.NodeEntry;
-import io.penstock.jetstream.cluster.placement.GroupPlacer;
+import io.penstock.jetstream.cluster.meta.SoloNames;
+import io.penstock.jetstream.cluster.rpc.PeerRequest;
 import io.penstock.jetstream.cluster.rpc.PeerRpc;
-import io.penstock.jetstream.group.GroupName;
+import io.penstock.jetstream.host.EachLoop;
 import io.penstock.jetstream.host.GroupHost;
-import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.host.GroupHosts;
+import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.loop.Slices;
 import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
-import org.agrona.collections.LongHashSet;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Streams a node had when it was alone become streams of the cluster it joins, with one replica, where they are. The node
- * offers them to the metadata's leader, who takes them unless their names or subjects are in use. Owned by the loop.
+ * Streams that a node had when it was alone become streams of the cluster it joins, with one replica, where they are. The
+ * node offers them to the metadata leader, which takes them unless their names or subjects are in use. Owned by the
+ * control loop.
  */
 public final class Adoption {
     private static final Logger LOG = LoggerFactory.getLogger(Adoption.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
-    private static final String TAKEN = "taken";
-    private static final String REFUSED = "refused";
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private final ClusterSettings settings;
-    private final GroupHost host;
+    /** So many streams are offered in one turn. */
+    private static final int SLICE = 16;
+
+    private record Name(String account, String stream) {}
+
+    private record Refusal(Name stream, String reason) {}
+
+    private final GroupHosts hosts;
     private final MetaMachine machine;
-    private final StreamApi api;
-    private final PeerRpc peers;
+    private final ChangeQueue queue;
+    private final PeerRpc rpc;
+    private final String self;
 
-    /** Streams whose offer has no answer yet. */
-    private final LongHashSet offered = new LongHashSet();
+    /** Streams of this node whose offer has no answer yet. */
+    private final Set<Name> offered = new HashSet<>();
 
-    /** Reasons given before, so that each is told once. */
-    private final Set<String> told = new HashSet<>();
+    /** Streams of any node that wait in the queue of the metadata leader. */
+    private final Set<Name> queued = new HashSet<>();
 
-    public Adoption(ClusterSettings settings, GroupHost host, MetaMachine machine, StreamApi api, PeerRpc peers) {
-        this.settings = settings;
-        this.host = host;
+    private final Set<Refusal> logged = new HashSet<>();
+    private boolean searching;
+
+    public Adoption(GroupHosts hosts, MetaMachine machine, ChangeQueue queue, PeerRpc rpc) {
+        this.hosts = hosts;
         this.machine = machine;
-        this.api = api;
-        this.peers = peers;
-        peers.on("adopt", this::adopt);
+        this.queue = queue;
+        this.rpc = rpc;
+        this.self = hosts.control().options().serverName();
+        rpc.onRequest(PeerRequest.Adopt.class, (peer, offer, reply) -> reply.accept(consider(peer, offer)));
     }
 
-    /** Offers what the metadata does not have. */
+    // --- offering -------------------------------------------------------------------------------------------------
+
+    /** Offers the streams of this node that the metadata does not have. */
     public void step() {
-        HostedGroup solo = host.group(GroupName.SOLO);
-        String leader = machine.leader();
-        NodeEntry self = machine.state().node(settings.name());
-        if (solo == null || leader.isEmpty() || self == null || self.state() != NodeEntry.State.MEMBER) {
+        NodeEntry node = machine.state().node(self);
+        if (searching || machine.leader().isEmpty() || node == null || node.state() != NodeEntry.State.MEMBER) {
             return;
         }
-        for (StreamMachine stream : solo.streams().all()) {
-            if (stream.generation() == 0
-                    && stream.phase() != Phase.IMPORTING
-                    && stream.failure() == null
-                    && offered.add(stream.id())) {
-                offer(leader, stream);
+        searching = true;
+        Queue<PeerRequest.Adopt> found = new ConcurrentLinkedQueue<>();
+        GroupLoop control = hosts.control().loop();
+        EachLoop.run(
+                hosts.all(),
+                (host, done) -> search(host, found, done),
+                control,
+                () -> Slices.forEach(control, found.iterator(), SLICE, this::offer, () -> searching = false));
+    }
+
+    private static void search(GroupHost host, Queue<PeerRequest.Adopt> found, Runnable done) {
+        List<StreamMachine> streams = new ArrayList<>();
+        host.groups().stream()
+                .filter(group -> !group.replicated())
+                .forEach(solo -> streams.addAll(solo.streams().all()));
+        Consumer<StreamMachine> addIfUnknown = stream -> {
+            if (stream.generation() == 0 && stream.phase() != Phase.IMPORTING && stream.failure() == null) {
+                found.add(new PeerRequest.Adopt(stream.account(), stream.config()));
             }
-        }
+        };
+        Slices.forEach(host.loop(), streams.iterator(), addIfUnknown, done);
     }
 
-    private void offer(String leader, StreamMachine stream) {
-        ObjectNode question = PeerRpc.question("adopt").put("account", stream.account());
-        question.set("config", JetStreamJson.tree(stream.config()));
-        if (leader.equals(settings.name())) {
-            answered(stream, adopt(leader, question));
-        } else {
-            peers.ask(leader, question, PATIENCE, answer -> answered(stream, answer));
-        }
-    }
-
-    private void answered(StreamMachine stream, JsonNode answer) {
-        offered.remove(stream.id());
-        String reason = answer == null ? "" : answer.path(REFUSED).asText();
-        if (!reason.isEmpty() && told.add(stream.id() + reason)) {
-            LOG.warn(
-                    "stream {} of account {} is from before this node joined the cluster and stays out of it: {}."
-                            + " Its data stays on disk",
-                    stream.config().name(),
-                    stream.account(),
-                    reason);
-        }
-    }
-
-    private ObjectNode adopt(String node, ObjectNode question) {
-        ObjectNode answer = JetStreamJson.object();
-        if (!machine.leading()) {
-            return answer;
-        }
-        String account = question.path("account").asText();
-        byte[] bytes = JetStreamJson.write(question.get("config"));
-        StreamConfig config = JetStreamJson.readOwn(bytes, StreamConfig.class);
-        StreamAssignment existing = machine.state().stream(account, config.name());
-        String group = GroupPlacer.solo(node);
-        if (existing != null) {
-            boolean same = existing.group().equals(group) && existing.config().equals(config);
-            return same ? answer.put(TAKEN, true) : answer.put(REFUSED, "the cluster has a stream of that name");
-        }
-        api.serially(account, () -> take(node, account, config, bytes));
-        try {
-            api.overlap(account, config);
-        } catch (JsException e) {
-            return answer.put(REFUSED, e.getMessage());
-        }
-        return answer.put(TAKEN, true);
-    }
-
-    private void take(String node, String account, StreamConfig config, byte[] bytes) {
-        try {
-            api.overlap(account, config);
-        } catch (JsException e) {
-            // Told at the next offer.
-            api.done(account);
+    private void offer(PeerRequest.Adopt offer) {
+        Name name = new Name(offer.account(), offer.config().name());
+        if (machine.leader().isEmpty() || !offered.add(name)) {
             return;
         }
-        LOG.info("takes in stream {} of account {}, which {} had alone", config.name(), account, node);
-        MetaRecord record = new MetaRecord.StreamSet(account, config.name(), 0, bytes, GroupPlacer.solo(node), null);
-        machine.propose(List.of(record), new MetaMachine.Outcome() {
-            @Override
-            public void applied(boolean accepted) {
-                api.done(account);
-            }
-
-            @Override
-            public void failed(Throwable cause) {
-                api.done(account);
+        rpc.ask(machine.leader(), offer, TIMEOUT, (reply, failure) -> {
+            offered.remove(name);
+            if (reply != null && reply.refused() != null && logged.add(new Refusal(name, reply.refused()))) {
+                LOG.warn(
+                        "stream {} of account {} is from before this node joined the cluster and stays out of it: {}."
+                                + " Its data stays on disk",
+                        name.stream(),
+                        name.account(),
+                        reply.refused());
             }
         });
+    }
+
+    // --- as the metadata leader -----------------------------------------------------------------------------------
+
+    private PeerRequest.AdoptReply consider(String node, PeerRequest.Adopt offer) {
+        if (!machine.leading()) {
+            return new PeerRequest.AdoptReply(null, null);
+        }
+        Name name = new Name(offer.account(), offer.config().name());
+        StreamAssignment existing = machine.state().stream(name.account(), name.stream());
+        String refusal = existing == null ? overlap(offer) : null;
+        if (existing != null
+                && !(existing.group().equals(SoloNames.group(node))
+                        && existing.config().equals(offer.config()))) {
+            refusal = "the cluster has a stream of that name";
+        }
+        if (existing == null && refusal == null && queued.add(name)) {
+            HostedAccount account = hosts.control().account(name.account());
+            queue.add(
+                    account,
+                    () -> take(node, offer, () -> {
+                        queued.remove(name);
+                        queue.done(account);
+                    }));
+        }
+        return new PeerRequest.AdoptReply(refusal == null ? true : null, refusal);
+    }
+
+    private String overlap(PeerRequest.Adopt offer) {
+        try {
+            MetadataChecks.checkOverlap(machine, offer.account(), offer.config());
+            return null;
+        } catch (JsException e) {
+            return e.getMessage();
+        }
+    }
+
+    private void take(String node, PeerRequest.Adopt offer, Runnable done) {
+        if (overlap(offer) != null) {
+            // The node learns of it at its next offer.
+            done.run();
+            return;
+        }
+        StreamConfig config = offer.config();
+        LOG.info("takes in stream {} of account {}, which {} had alone", config.name(), offer.account(), node);
+        MetaRecord record = new MetaRecord.StreamSet(
+                offer.account(), config.name(), 0, JetStreamJson.write(config), SoloNames.group(node), null);
+        machine.propose(List.of(record), MetaMachine.Outcome.always(done));
     }
 }

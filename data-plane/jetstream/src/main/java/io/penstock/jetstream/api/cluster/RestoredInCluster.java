@@ -2,11 +2,14 @@ package io.penstock.jetstream.api.cluster;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.account.Resources;
+import io.penstock.jetstream.api.catalog.ChangeQueue;
+import io.penstock.jetstream.api.catalog.StreamAdmission;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.backup.RestoreEnd;
 import io.penstock.jetstream.backup.RestoreTarget;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
 import io.penstock.jetstream.cluster.meta.MetaRecord;
+import io.penstock.jetstream.cluster.meta.SoloNames;
 import io.penstock.jetstream.cluster.placement.GroupPlacer;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedAccount;
@@ -20,7 +23,7 @@ import java.util.List;
 /**
  * A cluster takes in a stream from a backup. The metadata's leader gathers it in the log only that node has, unknown to
  * the metadata. Once it is whole the metadata takes it in as a stream of that node, and it moves to its group as any other
- * stream does. Owned by the loop.
+ * stream does. Owned by the control loop.
  */
 final class RestoredInCluster implements RestoreTarget {
     private static final long LOOK_NANOS = 100_000_000L;
@@ -29,26 +32,25 @@ final class RestoredInCluster implements RestoreTarget {
     private final GroupHost host;
     private final MetaMachine machine;
     private final GroupPlacer placing;
-    private final StreamApi api;
+    private final ChangeQueue queue;
     private final StreamLists lists;
     private final HostedAccount account;
     private final StreamConfig config;
 
     RestoredInCluster(
-            GroupHost host,
             MetaMachine machine,
             GroupPlacer placing,
-            StreamApi api,
+            ChangeQueue queue,
             StreamLists lists,
             HostedAccount account,
             StreamConfig asked) {
-        this.host = host;
+        this.host = account.host();
         this.machine = machine;
         this.placing = placing;
-        this.api = api;
+        this.queue = queue;
         this.lists = lists;
         this.account = account;
-        this.config = api.rules(account, asked, false).check(asked);
+        this.config = StreamAdmission.forRestore(account, asked);
     }
 
     @Override
@@ -69,8 +71,7 @@ final class RestoredInCluster implements RestoreTarget {
         if (machine.state().stream(account.name(), config.name()) != null) {
             throw JsError.STREAM_NAME_EXIST_RESTORE_FAILED.raise();
         }
-        api.overlap(account.name(), config);
-        new AccountUsageView(machine.state()).check(account, config, null);
+        MetadataChecks.check(machine, account, config, null);
         Resources.checkRestore(account.context(), config, bytes);
         placing.find(config);
     }
@@ -78,9 +79,9 @@ final class RestoredInCluster implements RestoreTarget {
     @Override
     public void complete(Restored restored, Outcome outcome) {
         // Changes of an account come one after the other, so nobody takes the name meanwhile.
-        Runnable free = () -> api.done(account.name());
-        api.serially(
-                account.name(),
+        Runnable free = () -> queue.done(account);
+        queue.add(
+                account,
                 () -> new RestoreEnd(this, outcome, free, () -> takeIn(outcome)).take(host.context(), restored));
     }
 
@@ -89,7 +90,7 @@ final class RestoredInCluster implements RestoreTarget {
     }
 
     private void takeIn(Outcome outcome) {
-        String solo = GroupPlacer.solo(host.options().serverName());
+        String solo = SoloNames.group(host.options().serverName());
         byte[] local = JetStreamJson.write(localConfig());
         MetaRecord record = new MetaRecord.StreamSet(account.name(), config.name(), 0, local, solo, null);
         machine.propose(List.of(record), new MetaMachine.Outcome() {
@@ -98,14 +99,14 @@ final class RestoredInCluster implements RestoreTarget {
                 if (accepted) {
                     send(solo, outcome);
                 } else {
-                    api.done(account.name());
+                    queue.done(account);
                     outcome.refused(notTaken().error());
                 }
             }
 
             @Override
             public void failed(Throwable cause) {
-                api.done(account.name());
+                queue.done(account);
                 outcome.unknown(cause);
             }
         });
@@ -123,22 +124,22 @@ final class RestoredInCluster implements RestoreTarget {
             records = group.equals(solo)
                     ? List.of(new MetaRecord.StreamSet(
                             account.name(), config.name(), now.generation(), JetStreamJson.write(config), solo, null))
-                    : StreamApi.moving(now, config, found);
+                    : found.records(now, config, null);
         } catch (JsException e) {
-            api.done(account.name());
+            queue.done(account);
             outcome.unknown(e);
             return;
         }
         machine.propose(records, new MetaMachine.Outcome() {
             @Override
             public void applied(boolean accepted) {
-                api.done(account.name());
+                queue.done(account);
                 look(now.generation(), group, until, outcome);
             }
 
             @Override
             public void failed(Throwable cause) {
-                api.done(account.name());
+                queue.done(account);
                 outcome.unknown(cause);
             }
         });
@@ -147,7 +148,7 @@ final class RestoredInCluster implements RestoreTarget {
     /** Waits until the stream is at work where it belongs. */
     private void look(long generation, String group, long until, Outcome outcome) {
         StreamAssignment now = machine.state().stream(account.name(), config.name());
-        if (account.stream(config.name()) != null) {
+        if (account.context().shared().directory().get(config.name()) != null) {
             outcome.counted();
         }
         if (now == null || now.generation() != generation) {

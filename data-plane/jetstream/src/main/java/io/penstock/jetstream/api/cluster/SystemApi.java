@@ -28,6 +28,7 @@ import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.Placement;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 
 /** Requests of the system account: the metadata's leader, servers, streams of any account. */
@@ -35,11 +36,14 @@ public final class SystemApi {
     private static final String TYPE = "io.nats.jetstream.api.v1.";
     private static final byte[] EMPTY = {'{', '}'};
 
+    /** A purge deletes so many streams in one entry of the log, which is applied in one turn. */
+    private static final int DELETES_AN_ENTRY = 128;
+
     private final GroupHost host;
     private final MetaMachine machine;
     private final GroupPlacer placing;
     private final ClusterSettings settings;
-    private final MembershipStatus standing;
+    private final MembershipStatus membership;
     private final List<InternalSubscription> subscriptions = new ArrayList<>();
 
     /** The system account's client; null until it is there. */
@@ -53,8 +57,8 @@ public final class SystemApi {
             MetaMachine machine,
             GroupPlacer placing,
             ClusterSettings settings,
-            MembershipStatus standing) {
-        this.standing = standing;
+            MembershipStatus membership) {
+        this.membership = membership;
         this.host = host;
         this.machine = machine;
         this.placing = placing;
@@ -104,7 +108,7 @@ public final class SystemApi {
             return;
         }
         if (!machine.leading()) {
-            if (standing.leaderless()) {
+            if (membership.leaderless()) {
                 later(call, type);
             }
             return;
@@ -120,8 +124,8 @@ public final class SystemApi {
 
     /** Nobody leads, as far as is known here: says so unless somebody turns up who does. */
     private void later(Call call, String type) {
-        host.loop().schedule(StreamApi.DELAY_NANOS, () -> {
-            if (standing.leaderless()) {
+        host.loop().schedule(LeaderRouting.DELAY_NANOS, () -> {
+            if (membership.leaderless()) {
                 error(call, type, JsError.CLUSTER_NOT_AVAIL.of());
             }
         });
@@ -229,7 +233,7 @@ public final class SystemApi {
     /** This node leads the metadata from now on. */
     public void leads(List<Replica> replicas) {
         String subject = "$JS.EVENT.ADVISORY.DOMAIN.LEADER_ELECTED";
-        if (heard == null || standing.isRemoved() || !heard.hasInterest(subject)) {
+        if (heard == null || membership.isRemoved() || !heard.hasInterest(subject)) {
             return;
         }
         ObjectNode advisory = Advisories.event(host.context(), "io.nats.jetstream.advisory.v1.domain_leader_elected")
@@ -253,29 +257,28 @@ public final class SystemApi {
         return null;
     }
 
+    /** Deletes the streams that the account has now, in entries of a bounded size. */
     private void purge(Call call, String type, String account) {
+        purge(call, type, machine.state().accountStreams(account).iterator());
+    }
+
+    private void purge(Call call, String type, Iterator<StreamAssignment> streams) {
         List<MetaRecord> records = new ArrayList<>();
-        for (StreamAssignment stream : machine.state().streams(account)) {
-            records.add(new MetaRecord.StreamDeleted(account, stream.stream(), stream.generation()));
+        while (streams.hasNext() && records.size() < DELETES_AN_ENTRY) {
+            StreamAssignment stream = streams.next();
+            records.add(new MetaRecord.StreamDeleted(stream.account(), stream.stream(), stream.generation()));
         }
         if (records.isEmpty()) {
             success(call, type, "initiated");
         } else {
-            propose(call, type, records, "initiated", () -> {});
+            // A record fits unless its stream is gone already.
+            machine.propose(records, allFitted -> purge(call, type, streams));
         }
-    }
-
-    private StreamAssignment existing(String account, String name) {
-        StreamAssignment stream = machine.state().stream(account, name);
-        if (stream == null) {
-            throw JsError.STREAM_NOT_FOUND.raise();
-        }
-        return stream;
     }
 
     private void move(Call call, String type, String account, String name) throws InvalidJsonException {
         RequestBodies.Move asked = read(call, RequestBodies.Move.class);
-        StreamAssignment stream = existing(account, name);
+        StreamAssignment stream = MetadataChecks.existing(machine.state(), account, name);
         if (!stream.target().isEmpty()) {
             throw JsError.STREAM_MOVE_IN_PROGRESS.raise();
         }
@@ -296,15 +299,15 @@ public final class SystemApi {
         if (found.group().equals(stream.group())) {
             throw JsError.CLUSTER_NO_PEERS.raise("the stream is there already");
         }
-        propose(call, type, StreamApi.moving(stream, config, found), "success", () -> {});
+        propose(call, type, found.records(stream, config, null), "success", () -> {});
     }
 
     private void cancelMove(Call call, String type, String account, String name) {
-        StreamAssignment stream = existing(account, name);
+        StreamAssignment stream = MetadataChecks.existing(machine.state(), account, name);
         if (stream.target().isEmpty()) {
             throw JsError.STREAM_RECONFIGURE_NOT_IN_PROGRESS.raise();
         }
-        propose(call, type, StreamApi.moving(stream, stream.config(), GroupPlacer.Found.STAYS), "success", () -> {});
+        propose(call, type, GroupPlacer.Found.STAYS.records(stream, stream.config(), null), "success", () -> {});
     }
 
     // --- answers --------------------------------------------------------------------------------------------------

@@ -12,7 +12,7 @@ import java.util.HashSet;
 import java.util.Set;
 
 /**
- * Consumers with replicas that this node has proposed and that are not applied yet. Each has its place under {@code
+ * Consumers with replicas that this loop has proposed and that are not applied yet. Each has its place under {@code
  * max_ha_assets} from the moment it is admitted, so that requests that come at once do not share one. Owned by the loop.
  */
 final class ComingHaAssets {
@@ -27,17 +27,21 @@ final class ComingHaAssets {
      * @throws io.penstock.protocol.jetstream.JsException 10023 when a node has none left
      */
     Runnable admit(StreamLeader stream, String name, ConsumerConfig config) {
-        GroupContext engine = stream.group();
-        Coming asset = new Coming(engine.name(), stream.id(), name);
-        if (!engine.replicated() || !adds(stream, name, config) || coming.contains(asset)) {
+        GroupContext group = stream.group();
+        Coming asset = new Coming(group.name(), stream.id(), name);
+        if (!group.replicated() || !adds(stream, name, config) || coming.contains(asset)) {
             return () -> {};
         }
-        Assignments cluster = engine.assignments();
-        if (!cluster.takesHaAsset(engine.name(), node -> comingTo(cluster, node))) {
+        Assignments cluster = group.assignments();
+        if (!cluster.admitHaAsset(asset.group())) {
             throw JsError.INSUFFICIENT_RESOURCES.raise();
         }
         coming.add(asset);
-        return () -> coming.remove(asset);
+        return () -> {
+            if (coming.remove(asset)) {
+                cluster.releaseHaAsset(asset.group());
+            }
+        };
     }
 
     private static boolean adds(StreamLeader stream, String name, ConsumerConfig config) {
@@ -45,11 +49,5 @@ final class ComingHaAssets {
         ConsumerState existing = stream.machine().consumer(name);
         return ConsumerRules.replicas(config, parent) > 1
                 && (existing == null || ConsumerRules.replicas(existing.config(), parent) <= 1);
-    }
-
-    private int comingTo(Assignments cluster, String node) {
-        return (int) coming.stream()
-                .filter(asset -> cluster.replicas(asset.group()).contains(node))
-                .count();
     }
 }

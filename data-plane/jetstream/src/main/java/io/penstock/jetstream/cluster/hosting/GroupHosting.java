@@ -2,9 +2,8 @@ package io.penstock.jetstream.cluster.hosting;
 
 import io.penstock.consensus.RaftGroup;
 import io.penstock.jetstream.assignment.GroupAssignment;
-import java.util.List;
 
-/** The groups of this node, to be opened and removed as the metadata wants it. Called on the loop. */
+/** Opens and removes the placement groups of one loop. Called on that loop. */
 public interface GroupHosting {
     /**
      * Takes part in a group; of one that is open already the ranking is taken over.
@@ -19,7 +18,4 @@ public interface GroupHosting {
 
     /** The log of a group this node takes part in, or null. */
     RaftGroup log(String group);
-
-    /** The names of the groups this node takes part in. */
-    List<String> groups();
 }

@@ -1,13 +1,12 @@
 package io.penstock.jetstream.cluster.membership;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.cluster.meta.MetaStore;
 import io.penstock.jetstream.cluster.meta.MetaStore.Founding;
+import io.penstock.jetstream.cluster.rpc.PeerRequest;
 import io.penstock.jetstream.cluster.rpc.PeerRpc;
-import io.penstock.protocol.jetstream.JetStreamJson;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -32,7 +31,7 @@ public final class ClusterFormation {
 
     private final ClusterSettings settings;
     private final MetaStore store;
-    private final PeerRpc peers;
+    private final PeerRpc rpc;
     private final GroupLoop loop;
     private final String incarnation;
 
@@ -48,20 +47,23 @@ public final class ClusterFormation {
     public ClusterFormation(
             ClusterSettings settings,
             MetaStore store,
-            PeerRpc peers,
+            PeerRpc rpc,
             GroupLoop loop,
             String incarnation,
             Consumer<Founding> found) {
         this.settings = settings;
         this.store = store;
-        this.peers = peers;
+        this.rpc = rpc;
         this.loop = loop;
         this.incarnation = incarnation;
         this.found = found;
         this.founding = store.founding();
         this.reportedAt = loop.steady();
-        peers.on("hello", (peer, question) -> hello());
-        peers.on("found", (peer, question) -> founded(question));
+        rpc.onRequest(
+                PeerRequest.Hello.class,
+                (peer, hello, reply) ->
+                        reply.accept(new PeerRequest.HelloReply(incarnation, List.copyOf(rpc.linked()), founding)));
+        rpc.onNotice(PeerRequest.Found.class, (peer, notice) -> founded(notice.founding()));
     }
 
     /** How the cluster was formed, as far as this node knows; null before. */
@@ -80,8 +82,7 @@ public final class ClusterFormation {
             return;
         }
         asking = true;
-        Map<String, JsonNode> answers = new TreeMap<>();
-        peers.askAll(PeerRpc.question("hello"), PATIENCE, answers::put, () -> {
+        rpc.askAll(rpc.linked(), new PeerRequest.Hello(), PATIENCE, answers -> {
             asking = false;
             if (founding == null) {
                 decide(answers);
@@ -89,25 +90,16 @@ public final class ClusterFormation {
         });
     }
 
-    private ObjectNode hello() {
-        ObjectNode answer = JetStreamJson.object().put("incarnation", incarnation);
-        peers.up().forEach(answer.putArray("linked")::add);
-        if (founding != null) {
-            answer.set("founding", write(founding));
-        }
-        return answer;
-    }
-
-    private void decide(Map<String, JsonNode> answers) {
-        for (JsonNode answer : answers.values()) {
-            if (answer.has("founding")) {
-                meet(read(answer.get("founding")));
+    private void decide(Map<String, PeerRequest.HelloReply> answers) {
+        for (PeerRequest.HelloReply answer : answers.values()) {
+            if (answer.founding() != null) {
+                meet(answer.founding());
                 return;
             }
         }
         int expected = settings.expectedNodes().getAsInt();
         boolean complete = answers.size() + 1 >= expected
-                && answers.values().stream().allMatch(a -> a.path("linked").size() + 1 >= expected);
+                && answers.values().stream().allMatch(a -> a.linked().size() + 1 >= expected);
         if (!complete && loop.steady() - reportedAt >= REPORT_NANOS) {
             reportedAt = loop.steady();
             LOG.warn(
@@ -122,14 +114,11 @@ public final class ClusterFormation {
         if (complete && lowest) {
             Map<String, String> voters = new TreeMap<>();
             voters.put(settings.name(), incarnation);
-            answers.forEach((name, answer) ->
-                    voters.put(name, answer.path("incarnation").asText()));
+            answers.forEach((name, answer) -> voters.put(name, answer.incarnation()));
             LOG.info("forms the cluster {} with {}", settings.cluster(), voters.keySet());
             long origin = (loop.now() / 1_000_000) << ORIGIN_SHIFT;
             keep(new Founding(origin, voters));
-            ObjectNode message = PeerRpc.question("found");
-            message.set("founding", write(founding));
-            peers.tellAll(message);
+            rpc.tellAll(new PeerRequest.Found(founding));
         }
     }
 
@@ -143,8 +132,7 @@ public final class ClusterFormation {
         keep(theirs);
     }
 
-    private ObjectNode founded(ObjectNode question) {
-        Founding theirs = read(question.get("founding"));
+    private void founded(Founding theirs) {
         if (founding == null && incarnation.equals(theirs.voters().get(settings.name()))) {
             meet(theirs);
         } else if (founding != null && founding.origin() != theirs.origin()) {
@@ -154,27 +142,11 @@ public final class ClusterFormation {
                     settings.cluster(),
                     new TreeSet<>(theirs.voters().keySet()));
         }
-        return null;
     }
 
     private void keep(Founding next) {
         store.founding(next);
         founding = next;
         found.accept(next);
-    }
-
-    private static ObjectNode write(Founding founding) {
-        ObjectNode node = JetStreamJson.object().put("origin", founding.origin());
-        ObjectNode voters = node.putObject("voters");
-        founding.voters().forEach(voters::put);
-        return node;
-    }
-
-    private static Founding read(JsonNode node) {
-        Map<String, String> voters = new TreeMap<>();
-        node.path("voters")
-                .properties()
-                .forEach(e -> voters.put(e.getKey(), e.getValue().asText()));
-        return new Founding(node.path("origin").asLong(), voters);
     }
 }

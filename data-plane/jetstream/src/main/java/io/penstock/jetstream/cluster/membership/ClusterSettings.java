@@ -16,6 +16,7 @@ import java.util.function.IntSupplier;
  * @param expectedNodes how many nodes form the cluster; a cluster that is formed may grow beyond
  * @param accounts hears of accounts that are in use on other nodes: this one must serve them too. Any thread
  * @param balanceNanos how long a leader that does not rank first is left in place; default 60 s
+ * @param maxGroupsLed most default groups that are made for one node to lead, however many loops it has
  */
 public record ClusterSettings(
         String name,
@@ -25,7 +26,11 @@ public record ClusterSettings(
         IntSupplier haAssetLimit,
         IntSupplier expectedNodes,
         Consumer<String> accounts,
-        long balanceNanos) {
+        long balanceNanos,
+        int maxGroupsLed) {
+    /** Every group costs heartbeats, even without streams. */
+    public static final int MAX_GROUPS_LED = 16;
+
     /** How long leaders are left in place when nothing is said. */
     public static final long BALANCE_NANOS = 60_000_000_000L;
 
@@ -33,17 +38,17 @@ public record ClusterSettings(
         tags = tags.stream().map(t -> t.toLowerCase(Locale.ROOT)).toList();
     }
 
-    /** With a limit of replicated streams and consumers that never changes. */
+    /** With {@link #MAX_GROUPS_LED}. */
     public ClusterSettings(
             String name,
             String cluster,
             List<String> tags,
             String uniqueTag,
-            int maxHaAssets,
+            IntSupplier haAssetLimit,
             IntSupplier expectedNodes,
             Consumer<String> accounts,
             long balanceNanos) {
-        this(name, cluster, tags, uniqueTag, () -> maxHaAssets, expectedNodes, accounts, balanceNanos);
+        this(name, cluster, tags, uniqueTag, haAssetLimit, expectedNodes, accounts, balanceNanos, MAX_GROUPS_LED);
     }
 
     /** The limit in force now. */

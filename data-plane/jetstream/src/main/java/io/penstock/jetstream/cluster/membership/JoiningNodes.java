@@ -18,27 +18,27 @@ public final class JoiningNodes {
     private static final long PATIENCE_NANOS = 4_000_000_000L;
 
     private final MetaMachine machine;
-    private final StatusExchange board;
-    private final PeerRpc peers;
+    private final StatusExchange statuses;
+    private final PeerRpc rpc;
     private final GroupLoop loop;
     private final String self;
 
     /** When a request first waited for each node, by the steady clock. */
     private final Map<String, Long> since = new HashMap<>();
 
-    public JoiningNodes(MetaMachine machine, StatusExchange board, PeerRpc peers, GroupLoop loop, String self) {
+    public JoiningNodes(MetaMachine machine, StatusExchange statuses, PeerRpc rpc, GroupLoop loop, String self) {
         this.machine = machine;
-        this.board = board;
-        this.peers = peers;
+        this.statuses = statuses;
+        this.rpc = rpc;
         this.loop = loop;
         this.self = self;
     }
 
     /** Whether a node is about to become known. */
     public boolean expected() {
-        Set<String> unknown = new HashSet<>(peers.up());
+        Set<String> unknown = new HashSet<>(rpc.linked());
         unknown.add(self);
-        unknown.removeIf(node -> machine.state().node(node) != null && board.of(node) != null);
+        unknown.removeIf(node -> machine.state().node(node) != null && statuses.of(node) != null);
         since.keySet().retainAll(unknown);
         long now = loop.steady();
         unknown.forEach(node -> since.putIfAbsent(node, now));

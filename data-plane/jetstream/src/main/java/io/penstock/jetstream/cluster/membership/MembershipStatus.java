@@ -7,7 +7,7 @@ import io.penstock.jetstream.cluster.rpc.PeerRpc;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** How this node stands to the rest of the cluster: whether it belongs to it, whether anybody leads. Owned by the loop. */
+/** Whether this node still belongs to the cluster, and whether the metadata has a leader. Owned by the control loop. */
 public final class MembershipStatus {
     private static final Logger LOG = LoggerFactory.getLogger(MembershipStatus.class);
 
@@ -19,18 +19,20 @@ public final class MembershipStatus {
 
     private final String self;
     private final MetaMachine machine;
-    private final StatusExchange board;
-    private final PeerRpc peers;
+    private final StatusExchange statuses;
+    private final PeerRpc rpc;
     private final GroupLoop loop;
     private final long started;
-    private boolean removed;
+
+    /** Any thread reads it. */
+    private volatile boolean removed;
 
     public MembershipStatus(
-            ClusterSettings settings, MetaMachine machine, StatusExchange board, PeerRpc peers, GroupLoop loop) {
+            ClusterSettings settings, MetaMachine machine, StatusExchange statuses, PeerRpc rpc, GroupLoop loop) {
         this.self = settings.name();
         this.machine = machine;
-        this.board = board;
-        this.peers = peers;
+        this.statuses = statuses;
+        this.rpc = rpc;
         this.loop = loop;
         this.started = loop.steady();
     }
@@ -60,12 +62,12 @@ public final class MembershipStatus {
 
     /** Who leads the metadata by what another node told lately; null when none knows a leader. */
     public String leaderElsewhere() {
-        for (String peer : peers.up()) {
-            NodeStatus status = board.of(peer);
+        for (String peer : rpc.linked()) {
+            NodeStatus status = statuses.of(peer);
             if (status != null
                     && !status.leader().isEmpty()
                     && !status.leader().equals(self)
-                    && board.silence(peer) < HEARD_NANOS) {
+                    && statuses.silence(peer) < HEARD_NANOS) {
                 return status.leader();
             }
         }

@@ -1,189 +1,177 @@
 package io.penstock.jetstream.cluster.membership;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.consensus.RaftGroup;
-import io.penstock.consensus.Replica;
-import io.penstock.consensus.ReplicatedLog.Role;
-import io.penstock.jetstream.cluster.hosting.GroupHosting;
+import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.account.Account;
+import io.penstock.jetstream.cluster.hosting.ContentsMeter;
 import io.penstock.jetstream.cluster.hosting.GroupUsage;
-import io.penstock.jetstream.cluster.hosting.HaAssets;
+import io.penstock.jetstream.cluster.hosting.NodeContents;
+import io.penstock.jetstream.cluster.meta.MetaMachine;
 import io.penstock.jetstream.cluster.rpc.NodeStatus;
+import io.penstock.jetstream.cluster.rpc.PeerRequest;
 import io.penstock.jetstream.cluster.rpc.PeerRpc;
-import io.penstock.jetstream.host.GroupHost;
-import io.penstock.jetstream.host.HostedAccount;
-import io.penstock.jetstream.host.HostedGroup;
-import io.penstock.jetstream.state.StreamMachine;
-import io.penstock.protocol.jetstream.JetStreamJson;
-import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.jetstream.host.GroupHosts;
+import io.penstock.jetstream.loop.Slices;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.Supplier;
+import java.util.Set;
+import java.util.function.Consumer;
 
-/** What the nodes tell each other of themselves: storage, usage, accounts, groups led. Owned by the loop. */
+/** Sends this node's {@link NodeStatus} to the others, and keeps the latest of each node. Owned by the control loop. */
 public final class StatusExchange {
-    private static final long FRESH_NANOS = 1_000_000_000L;
+    /** A node that is silent for so long bounds no account's memory any more. */
+    private static final long SILENT_NANOS = 3_000_000_000L;
 
-    private final GroupHost host;
-    private final GroupHosting groups;
-    private final ClusterSettings settings;
+    private record Heard(NodeStatus status, long at) {}
+
+    private final GroupHosts hosts;
     private final String incarnation;
-    private final PeerRpc peers;
+    private final MetaMachine machine;
+    private final PeerRpc rpc;
+    private final ContentsMeter meter;
     private final GroupUsage usage;
+    private final AccountLoader loader;
+    private final GroupLoop loop;
+    private final JetStreamOptions options;
+    private final Map<String, Heard> latest = new HashMap<>();
 
-    /** Who leads the metadata. */
-    private final Supplier<String> leader;
+    /** The accounts in use here, as last listed. */
+    private List<String> accounts = List.of();
 
-    private final Map<String, NodeStatus> latest = new TreeMap<>();
-    private final Map<String, Long> heard = new HashMap<>();
-    private List<String> toldAccounts = List.of();
-
-    /** This node's own status, up to a second old. */
-    private NodeStatus lately;
-
-    private long latelyAt;
+    private boolean listing;
 
     public StatusExchange(
-            GroupHost host,
-            GroupHosting groups,
-            ClusterSettings settings,
+            GroupHosts hosts,
             String incarnation,
-            PeerRpc peers,
-            Supplier<String> leader) {
-        this.leader = leader;
-        this.host = host;
-        this.groups = groups;
-        this.settings = settings;
+            MetaMachine machine,
+            PeerRpc rpc,
+            ContentsMeter meter,
+            GroupUsage usage,
+            AccountLoader loader) {
+        this.hosts = hosts;
         this.incarnation = incarnation;
-        this.peers = peers;
-        this.usage = new GroupUsage(host);
-        peers.on("status", (peer, question) -> {
-            take(peer, question);
-            return null;
+        this.machine = machine;
+        this.rpc = rpc;
+        this.meter = meter;
+        this.usage = usage;
+        this.loader = loader;
+        this.loop = hosts.control().loop();
+        this.options = hosts.control().options();
+        rpc.onNotice(NodeStatus.class, this::received);
+        rpc.onRequest(
+                PeerRequest.Status.class,
+                (peer, request, reply) -> meter.measure(contents -> reply.accept(own(contents))));
+    }
+
+    /** Takes the status of a peer. */
+    public void received(String peer, NodeStatus status) {
+        Heard before = latest.put(peer, new Heard(status, loop.steady()));
+        usage.report(status.groups());
+        if (before == null || !before.status().accounts().equals(status.accounts())) {
+            loader.usedElsewhere(status.accounts());
+        }
+        if (before == null || !before.status().memoryBound().equals(status.memoryBound())) {
+            applyMemoryBounds();
+        }
+    }
+
+    /** A follower cannot refuse what its leader has accepted, so its memory bounds the account on every node. */
+    private void applyMemoryBounds() {
+        Set<String> bound = new HashSet<>();
+        latest.forEach((node, heard) -> {
+            if (!node.equals(options.serverName()) && silence(node) < SILENT_NANOS) {
+                bound.addAll(heard.status().memoryBound());
+            }
         });
-        peers.on("status?", (peer, question) -> JetStreamJson.tree(own()));
-        host.hosts().accounts().elsewhere(usage::elsewhere);
+        hosts.accounts().memory().refusedElsewhere(bound);
     }
 
-    public void take(String peer, ObjectNode node) {
-        ObjectNode fields = node.deepCopy();
-        fields.remove("ask");
-        NodeStatus status = JetStreamJson.readOwn(JetStreamJson.write(fields), NodeStatus.class);
-        NodeStatus before = latest.put(peer, status);
-        heard.put(peer, host.loop().steady());
-        usage.take(status.groups());
-        if (before == null || !before.accounts().equals(status.accounts())) {
-            status.accounts().stream()
-                    .filter(account -> host.account(account).client() == null)
-                    .forEach(settings.accounts());
+    /** Measures and sends the status. While a busy loop holds the last scan up, the figures before it are sent again. */
+    public void publish() {
+        applyMemoryBounds();
+        if (meter.scanning()) {
+            sendLatest();
+        } else {
+            meter.measure(contents -> usage.report(send(contents).groups()));
         }
     }
 
-    /** Tells the others, when it is time or accounts came into use. */
-    public void tell(boolean due) {
-        if (due || !accounts().equals(toldAccounts)) {
-            NodeStatus own = own();
-            toldAccounts = own.accounts();
-            usage.take(own.groups());
-            ObjectNode message = PeerRpc.question("status");
-            message.setAll(JetStreamJson.tree(own));
-            peers.tellAll(message);
+    /** Sends the status early when accounts have come into use or gone. */
+    public void publishAccountChanges() {
+        if (listing) {
+            return;
         }
-    }
-
-    /** The latest of a peer, or null. */
-    public NodeStatus of(String node) {
-        if (!node.equals(settings.name())) {
-            return latest.get(node);
-        }
-        if (lately == null || host.loop().steady() - latelyAt > FRESH_NANOS) {
-            lately = own();
-            latelyAt = host.loop().steady();
-        }
-        return lately;
-    }
-
-    public GroupUsage usage() {
-        return usage;
-    }
-
-    Collection<NodeStatus> others() {
-        return latest.values();
-    }
-
-    /** Nanoseconds since a peer was last heard; a large number when it never was. */
-    public long silence(String node) {
-        Long at = heard.get(node);
-        return at == null ? Long.MAX_VALUE : host.loop().steady() - at;
-    }
-
-    private List<String> accounts() {
+        listing = true;
         List<String> used = new ArrayList<>();
-        for (HostedAccount account : host.accounts()) {
-            if (account.client() != null) {
+        Consumer<Account> addIfUsed = account -> {
+            if (account.access().client() != null) {
                 used.add(account.name());
             }
-        }
-        return used;
+        };
+        Slices.forEach(loop, hosts.accounts().all().iterator(), addIfUsed, () -> {
+            listing = false;
+            if (!used.equals(accounts)) {
+                accounts = List.copyOf(used);
+                sendLatest();
+            }
+        });
     }
 
-    NodeStatus own() {
-        long used = 0;
-        long usedMemory = 0;
-        int streams = 0;
-        for (HostedGroup engine : host.groups()) {
-            for (StreamMachine stream : engine.streams().all()) {
-                StreamConfig config = stream.config();
-                long bytes = Math.max(config.maxBytes(), stream.store().state().bytes());
-                if (stream.isVolatile()) {
-                    usedMemory += bytes;
-                } else {
-                    used += bytes;
-                }
-                streams++;
-            }
+    private void sendLatest() {
+        if (meter.latest() != null) {
+            send(meter.latest());
         }
-        long capacity = limit(host.options().maxStorage());
+    }
+
+    private NodeStatus send(NodeContents contents) {
+        NodeStatus status = own(contents);
+        latest.put(options.serverName(), new Heard(status, loop.steady()));
+        rpc.tellAll(status);
+        return status;
+    }
+
+    /** The latest status of a node, this one too; null when there is none yet. */
+    public NodeStatus of(String node) {
+        Heard heard = latest.get(node);
+        return heard == null ? null : heard.status();
+    }
+
+    /** Nanoseconds since a node's latest status; a large number when there is none. */
+    long silence(String node) {
+        Heard heard = latest.get(node);
+        return heard == null ? Long.MAX_VALUE : loop.steady() - heard.at();
+    }
+
+    private NodeStatus own(NodeContents contents) {
+        NodeContents.Totals totals = contents.totals();
+        long capacity = limit(options.maxStorage());
+        long memoryCapacity = limit(options.maxMemory());
+        // A group may have changed its leader since the scan, and only the leader reports it.
+        Map<String, NodeStatus.Contents> led = new HashMap<>(contents.led());
+        led.keySet().removeIf(group -> !hosts.groups().leads(group));
         return new NodeStatus(
-                settings.name(),
+                options.serverName(),
                 incarnation,
-                Math.max(0, capacity - used),
-                Math.max(0, limit(host.options().maxMemory()) - usedMemory),
+                Math.max(0, capacity - totals.files().committed()),
+                Math.max(0, memoryCapacity - totals.memory().committed()),
                 capacity,
-                limit(host.options().maxMemory()),
-                HaAssets.carried(host),
-                streams,
-                accounts(),
-                usage.measure(),
-                led(),
-                leader.get());
+                memoryCapacity,
+                totals.haAssets(),
+                totals.streams(),
+                accounts,
+                led,
+                contents.leaderships().stream()
+                        .filter(group -> hosts.groups().leads(group.group()))
+                        .toList(),
+                machine.leader(),
+                hosts.all().size(),
+                List.copyOf(hosts.accounts().memory().atBound()));
     }
 
     private static long limit(long configured) {
         return configured < 0 ? Long.MAX_VALUE / 4 : configured;
-    }
-
-    private List<NodeStatus.Led> led() {
-        List<NodeStatus.Led> led = new ArrayList<>();
-        for (String name : groups.groups()) {
-            RaftGroup log = groups.log(name);
-            HostedGroup engine = host.group(name);
-            if (log.role() != Role.LEADER || engine == null) {
-                continue;
-            }
-            List<Replica> replicas = log.replicas();
-            led.add(new NodeStatus.Led(
-                    name,
-                    engine.context().ledNanos(),
-                    replicas.stream()
-                            .filter(r -> r.voter() && r.current() && !r.offline())
-                            .map(Replica::node)
-                            .toList(),
-                    replicas.stream().allMatch(r -> r.voter() && (r.leader() || (r.current() && !r.offline())))));
-        }
-        return led;
     }
 }

@@ -28,6 +28,11 @@ public record GroupEntry(
         rejoining = List.copyOf(rejoining);
     }
 
+    /** The node that should lead; empty when the group has none. */
+    public String preferredLeader() {
+        return ranked.isEmpty() ? "" : ranked.getFirst();
+    }
+
     GroupEntry rejoining(List<String> nodes) {
         return new GroupEntry(name, replicas, founders, target, ranked, nodes, created);
     }

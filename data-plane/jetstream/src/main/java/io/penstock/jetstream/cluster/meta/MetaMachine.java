@@ -26,7 +26,10 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
     private static final int LOOKS_A_SNAPSHOT = 3;
 
     /** Hears of more than single changes. */
-    public interface Observer extends MetaState.Listener {
+    public interface Observer extends MetaListener {
+        /** All records of an entry are applied. Its proposer has not been told yet. */
+        default void entryApplied() {}
+
         /** The role of this node, or the leader, is another. */
         void role(ReplicatedLog.Role role, String leader);
 
@@ -41,6 +44,21 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
 
         /** What became of it is not known. */
         default void failed(Throwable cause) {}
+
+        /** Runs the action at either outcome. */
+        static Outcome always(Runnable action) {
+            return new Outcome() {
+                @Override
+                public void applied(boolean accepted) {
+                    action.run();
+                }
+
+                @Override
+                public void failed(Throwable cause) {
+                    action.run();
+                }
+            };
+        }
     }
 
     private final GroupLoop loop;
@@ -48,7 +66,10 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
     private final Executor writer;
     private final Observer observer;
     private RaftGroup log;
-    private MetaState state = new MetaState();
+
+    /** Written by the loop; any thread reads its state. */
+    private volatile MetaApplier applier = new MetaApplier(MetaState.EMPTY);
+
     private long appliedIndex;
     private long savedIndex;
     private boolean saving;
@@ -73,7 +94,7 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
 
     /** Takes the state of a snapshot, before {@link #start}. */
     public void load(MetaStore.Snapshot snapshot) {
-        state = MetaState.decode(snapshot.state());
+        applier = new MetaApplier(MetaState.decode(snapshot.state()));
         appliedIndex = snapshot.index();
         savedIndex = appliedIndex;
     }
@@ -93,8 +114,14 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
         return log;
     }
 
+    /** The present version. Any thread, which may see part of an entry. */
     public MetaState state() {
-        return state;
+        return applier.state();
+    }
+
+    /** A stream other than {@code without} whose subjects overlap with this one, or null. */
+    public String overlapping(String account, String subject, String without) {
+        return applier.overlapping(account, subject, without);
     }
 
     /** The last entry applied. */
@@ -130,6 +157,7 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
     }
 
     public void propose(List<MetaRecord> records, Outcome outcome) {
+        assert loop.inLoop();
         if (!leading()) {
             outcome.failed(new IllegalStateException("this node does not lead the metadata"));
             return;
@@ -152,8 +180,9 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
         appliedIndex = index;
         boolean accepted = true;
         for (MetaRecord record : MetaRecord.decode(entry, length)) {
-            accepted &= state.apply(index, timestampNanos, record, live, observer);
+            accepted &= applier.apply(index, timestampNanos, record, live, observer);
         }
+        observer.entryApplied();
         if (attachment instanceof Outcome outcome) {
             outcome.applied(accepted);
             // The others hear of a commit with the next entry: send one at once, they may have to act on this one.
@@ -232,21 +261,20 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
                 done.run();
             };
             // What is on disk may be the present state; only the engine has new entries of its own then.
-            MetaStore.Snapshot snapshot =
-                    upTo > 0 && upTo == savedIndex ? null : new MetaStore.Snapshot(upTo, state.encode());
+            MetaState unsaved = upTo > 0 && upTo == savedIndex ? null : state();
             writer.execute(() -> {
-                boolean saved = write(snapshot);
+                boolean saved = write(upTo, unsaved);
                 loop.execute(() -> end.accept(saved));
             });
         });
     }
 
-    private boolean write(MetaStore.Snapshot snapshot) {
+    private boolean write(long index, MetaState unsaved) {
         try {
             // The log first: what the snapshot contains must not be missing in it after a power loss.
             log.force();
-            if (snapshot != null) {
-                store.snapshot(snapshot);
+            if (unsaved != null) {
+                store.snapshot(new MetaStore.Snapshot(index, unsaved.encode()));
             }
             return true;
         } catch (RuntimeException e) {
@@ -275,7 +303,8 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
             String name = new String(fetcher.manifest(), StandardCharsets.UTF_8);
             try (InputStream in = fetcher.open(name)) {
                 byte[] bytes = in.readAllBytes();
-                return new Copy(MetaState.decode(bytes), new MetaStore.Snapshot(MetaStore.index(name), bytes));
+                return new Copy(
+                        new MetaApplier(MetaState.decode(bytes)), new MetaStore.Snapshot(MetaStore.index(name), bytes));
             } catch (NoSuchFileException e) {
                 LOG.debug("a newer snapshot took the place of {}", name);
             }
@@ -284,10 +313,10 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
 
     /** Another node's state, not in force yet. */
     private final class Copy implements Staged {
-        private final MetaState copy;
+        private final MetaApplier copy;
         private final MetaStore.Snapshot snapshot;
 
-        Copy(MetaState copy, MetaStore.Snapshot snapshot) {
+        Copy(MetaApplier copy, MetaStore.Snapshot snapshot) {
             this.copy = copy;
             this.snapshot = snapshot;
         }
@@ -298,7 +327,7 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
             store.snapshot(snapshot);
             appliedIndex = Math.max(index, snapshot.index());
             savedIndex = appliedIndex;
-            state = copy;
+            applier = copy;
             observer.replaced();
         }
 

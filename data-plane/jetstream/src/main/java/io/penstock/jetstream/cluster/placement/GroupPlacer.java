@@ -4,18 +4,19 @@ import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.cluster.meta.GroupEntry;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
 import io.penstock.jetstream.cluster.meta.MetaRecord;
-import io.penstock.jetstream.group.GroupName;
+import io.penstock.jetstream.cluster.meta.SoloNames;
+import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
-import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,22 +34,26 @@ public final class GroupPlacer {
     /** Where a stream goes; {@code made} is a group that must be set first, or null. */
     public record Found(String group, MetaRecord.GroupSet made) {
         public static final Found STAYS = new Found("", null);
+
+        /** The records that give a stream this configuration and send it here. */
+        public List<MetaRecord> records(
+                StreamAssignment stream, StreamConfig config, StreamAssignment.Request request) {
+            MetaRecord change = new MetaRecord.StreamChanged(
+                    stream.account(),
+                    stream.stream(),
+                    stream.generation(),
+                    group,
+                    JetStreamJson.write(config),
+                    stream.version(),
+                    request);
+            return made == null ? List.of(change) : List.of(made, change);
+        }
     }
 
     public GroupPlacer(MetaMachine machine, PlacementCandidates nodes, Random random) {
         this.machine = machine;
         this.nodes = nodes;
         this.random = random;
-    }
-
-    /** The group of streams that only one node has. */
-    public static String solo(String node) {
-        return GroupName.SOLO + ":" + node;
-    }
-
-    /** The node of such a group, null for another group. */
-    public static String soloNode(String group) {
-        return group.startsWith(GroupName.SOLO + ":") ? group.substring(GroupName.SOLO.length() + 1) : null;
     }
 
     /**
@@ -100,7 +105,7 @@ public final class GroupPlacer {
             throw JsError.CLUSTER_NO_PEERS.raise(choice.problem());
         }
         if (config.numReplicas() == 1) {
-            return new Found(solo(choice.nodes().getFirst()), null);
+            return new Found(SoloNames.group(choice.nodes().getFirst()), null);
         }
         Set<String> eligible = Placement.eligible(candidates, wanted);
         Set<String> offline = candidates.stream()
@@ -109,13 +114,14 @@ public final class GroupPlacer {
                 .collect(Collectors.toSet());
         // The choice has as few nodes that are offline as can be.
         long fewest = choice.nodes().stream().filter(offline::contains).count();
-        GroupEntry best = machine.state().groups().values().stream()
+        List<GroupEntry> serving = machine.state().groups().values().stream()
                 .filter(g -> serves(g, config.numReplicas(), eligible)
                         && g.target().stream().filter(offline::contains).count() <= fewest)
-                .min(Comparator.comparingInt((GroupEntry g) -> machine.state().streamsIn(g.name()))
-                        .thenComparing(GroupEntry::name))
-                .orElse(null);
-        if (best != null) {
+                .toList();
+        GroupEntry best = leastLoaded(serving);
+        // Groups that are made on demand grow in number with their streams, until they fill the loops.
+        boolean another = best != null && fewest == 0 && streamsIn(best) > 0 && serving.size() < loops(choice.nodes());
+        if (best != null && !another) {
             return new Found(best.name(), null);
         }
         MetaRecord.GroupSet made = make(
@@ -123,6 +129,25 @@ public final class GroupPlacer {
                 choice.nodes(),
                 fewest == 0 ? "" : choice.nodes().getFirst());
         return new Found(made.name(), made);
+    }
+
+    /** The group with the fewest streams; among equals, the one whose preferred leader leads the fewest. */
+    private GroupEntry leastLoaded(List<GroupEntry> groups) {
+        Map<String, Integer> led = new HashMap<>();
+        machine.state().groups().values().forEach(g -> led.merge(g.preferredLeader(), streamsIn(g), Integer::sum));
+        return groups.stream()
+                .min(Comparator.comparingInt(this::streamsIn)
+                        .thenComparingInt(g -> led.get(g.preferredLeader()))
+                        .thenComparing(GroupEntry::name))
+                .orElse(null);
+    }
+
+    private int streamsIn(GroupEntry group) {
+        return machine.state().groupStreams(group.name()).size();
+    }
+
+    private int loops(List<String> members) {
+        return members.stream().mapToInt(nodes::groupsToLead).min().orElse(1);
     }
 
     private static boolean serves(GroupEntry group, int replicas, Set<String> eligible) {
@@ -169,7 +194,7 @@ public final class GroupPlacer {
     /** More may be reserved than limits of today allow: what asks for no more is let through. */
     private void checkRoom(String group, StreamConfig before, StreamConfig config) {
         long added = config.maxBytes() - Math.max(0, before.maxBytes());
-        boolean memory = config.storage() == StorageType.MEMORY && soloNode(group) != null;
+        boolean memory = config.storage() == StorageType.MEMORY && SoloNames.node(group) != null;
         if (added > 0 && !nodes.canReserve(group, memory, added)) {
             logNoRoom(config, nodes.candidates(memory));
             throw (memory ? JsError.MEMORY_RESOURCES_EXCEEDED : JsError.STORAGE_RESOURCES_EXCEEDED).raise();
@@ -195,7 +220,7 @@ public final class GroupPlacer {
                 .toList();
         Set<String> eligible =
                 Placement.eligible(candidates, nodes.wanted(config.numReplicas(), cluster, tags(config), 0, List.of()));
-        String node = soloNode(group);
+        String node = SoloNames.node(group);
         if (node != null) {
             return config.numReplicas() == 1 && eligible.contains(node);
         }
@@ -223,19 +248,17 @@ public final class GroupPlacer {
         return name.toString();
     }
 
-    /** The next group every cluster should have: one for each node to lead; null when all are there. */
+    /** The next group every cluster should have: one for each loop of each node to lead; null when all are there. */
     public MetaRecord.GroupSet missingDefault() {
         List<Placement.Candidate> candidates =
                 nodes.candidates(false).stream().map(this::byGroups).toList();
         if (candidates.size() < DEFAULT_REPLICAS) {
             return null;
         }
-        for (Placement.Candidate node : candidates) {
-            boolean leads = machine.state().groups().values().stream()
-                    .anyMatch(g -> g.replicas() == DEFAULT_REPLICAS
-                            && !g.ranked().isEmpty()
-                            && g.ranked().getFirst().equals(node.name()));
-            if (!leads && node.online() && !node.draining()) {
+        // Every node gets its first group before any gets a second.
+        Comparator<Placement.Candidate> fewestFirst = Comparator.comparingLong(node -> defaultGroupsLed(node.name()));
+        for (Placement.Candidate node : candidates.stream().sorted(fewestFirst).toList()) {
+            if (defaultGroupsLed(node.name()) < nodes.groupsToLead(node.name()) && node.online() && !node.draining()) {
                 Placement.Choice choice = Placement.choose(candidates, nodes.even(DEFAULT_REPLICAS, node.name()));
                 if (choice.found() && choice.nodes().contains(node.name())) {
                     return make(DEFAULT_REPLICAS, choice.nodes(), node.name());
@@ -243,6 +266,13 @@ public final class GroupPlacer {
             }
         }
         return null;
+    }
+
+    private long defaultGroupsLed(String node) {
+        return machine.state().groups().values().stream()
+                .filter(g ->
+                        g.replicas() == DEFAULT_REPLICAS && g.preferredLeader().equals(node))
+                .count();
     }
 
     /**
@@ -254,18 +284,12 @@ public final class GroupPlacer {
     public MetaRecord.GroupSet retarget(GroupEntry group, String leaving) {
         List<String> staying =
                 group.target().stream().filter(n -> !n.equals(leaving)).toList();
-        Set<String> tags = new TreeSet<>();
-        for (StreamAssignment stream : machine.state().inGroup(group.name())) {
-            // One on its way here asks for what it is to have.
-            boolean comes = stream.target().equals(group.name());
-            tags.addAll(tags(comes ? machine.state().desired(stream) : stream.config()));
-        }
+        List<String> tags = machine.state().groupStreams(group.name()).tags();
         List<Placement.Candidate> candidates = nodes.candidates(false).stream()
                 .filter(c -> !c.name().equals(leaving))
                 .map(c -> staying.contains(c.name()) ? always(c) : c)
                 .toList();
-        Placement.Choice choice =
-                Placement.choose(candidates, nodes.wanted(group.replicas(), "", List.copyOf(tags), 0, staying));
+        Placement.Choice choice = Placement.choose(candidates, nodes.wanted(group.replicas(), "", tags, 0, staying));
         List<String> target = new ArrayList<>(staying);
         if (choice.found() && choice.nodes().containsAll(staying)) {
             target = new ArrayList<>(choice.nodes());

@@ -1,20 +1,21 @@
 package io.penstock.jetstream.cluster.placement;
 
-import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
 import io.penstock.jetstream.cluster.membership.StatusExchange;
 import io.penstock.jetstream.cluster.meta.GroupEntry;
+import io.penstock.jetstream.cluster.meta.GroupIndex;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
 import io.penstock.jetstream.cluster.meta.MetaState;
 import io.penstock.jetstream.cluster.meta.NodeEntry;
+import io.penstock.jetstream.cluster.meta.SoloNames;
 import io.penstock.jetstream.cluster.rpc.NodeStatus;
 import io.penstock.jetstream.cluster.rpc.PeerRpc;
+import io.penstock.jetstream.quota.QuotaKey;
 import io.penstock.protocol.jetstream.StorageType;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.ToIntFunction;
 
 /** The nodes of the cluster as placement sees them: metadata, links and what they told last. */
 public final class PlacementCandidates {
@@ -22,25 +23,32 @@ public final class PlacementCandidates {
     private static final long UNKNOWN_ROOM = Long.MAX_VALUE / 4;
 
     private final MetaMachine machine;
-    private final StatusExchange board;
-    private final PeerRpc peers;
+    private final StatusExchange statuses;
+    private final PeerRpc rpc;
+    private final HaAssetLimit haAssets;
     private final ClusterSettings settings;
 
-    public PlacementCandidates(MetaMachine machine, StatusExchange board, PeerRpc peers, ClusterSettings settings) {
+    public PlacementCandidates(
+            MetaMachine machine,
+            StatusExchange statuses,
+            PeerRpc rpc,
+            HaAssetLimit haAssets,
+            ClusterSettings settings) {
+        this.haAssets = haAssets;
         this.machine = machine;
-        this.board = board;
-        this.peers = peers;
+        this.statuses = statuses;
+        this.rpc = rpc;
         this.settings = settings;
     }
 
     /** Whether a node can be reached from here. */
     public boolean online(String node) {
-        return node.equals(settings.name()) || peers.up(node);
+        return rpc.online(node);
     }
 
     /** What a node told last of itself; null when it never did. */
     public NodeStatus status(String node) {
-        return board.of(node);
+        return statuses.of(node);
     }
 
     /**
@@ -55,7 +63,7 @@ public final class PlacementCandidates {
             if (node.state() == NodeEntry.State.REMOVED) {
                 continue;
             }
-            NodeStatus status = board.of(node.name());
+            NodeStatus status = statuses.of(node.name());
             all.add(new Placement.Candidate(
                     node.name(),
                     settings.cluster(),
@@ -76,22 +84,13 @@ public final class PlacementCandidates {
         if (settings.maxHaAssets() <= 0) {
             return status == null ? 0 : status.haAssets();
         }
-        int assets = 0;
-        for (GroupEntry group : machine.state().groups().values()) {
-            if (group.target().contains(node)) {
-                assets +=
-                        machine.state().streamsIn(group.name()) + board.usage().haConsumers(group.name());
-            }
-        }
-        return assets;
+        return haAssets.on(node);
     }
 
-    /** Whether every node of a group may carry one more replicated consumer, beside those on their way to it. */
-    public boolean takesHaAsset(String group, ToIntFunction<String> coming) {
-        return settings.maxHaAssets() <= 0
-                || machine.state().replicas(group).stream()
-                        .allMatch(node ->
-                                haAssets(node, status(node)) + coming.applyAsInt(node) < settings.maxHaAssets());
+    /** How many default groups a node is to lead: one for each of its loops. */
+    int groupsToLead(String node) {
+        NodeStatus status = status(node);
+        return status == null ? 1 : Math.clamp(status.loops(), 1, settings.maxGroupsLed());
     }
 
     /** Whether every node of a group can reserve so many bytes beyond the {@code max_bytes} of all its streams. */
@@ -108,17 +107,12 @@ public final class PlacementCandidates {
 
     private long reserved(String node, boolean memory) {
         MetaState state = machine.state();
-        long bytes = 0;
-        for (StreamAssignment stream : state.inGroup(GroupPlacer.solo(node))) {
-            if ((stream.config().storage() == StorageType.MEMORY) == memory) {
-                bytes += Math.max(0, stream.config().maxBytes());
-            }
-        }
+        long bytes = state.groupStreams(SoloNames.group(node)).reserved(memory ? StorageType.MEMORY : StorageType.FILE);
         for (GroupEntry group : state.groups().values()) {
             if (!memory && group.target().contains(node)) {
-                for (StreamAssignment stream : state.inGroup(group.name())) {
-                    bytes += Math.max(0, stream.config().maxBytes());
-                }
+                // A replicated memory stream is stored in files.
+                GroupIndex streams = state.groupStreams(group.name());
+                bytes = QuotaKey.plus(bytes, streams.reserved(StorageType.FILE) + streams.reserved(StorageType.MEMORY));
             }
         }
         return bytes;
@@ -129,10 +123,12 @@ public final class PlacementCandidates {
         MetaState state = machine.state();
         Map<String, Integer> count = new HashMap<>();
         for (NodeEntry node : state.nodes().values()) {
-            count.put(node.name(), state.streamsIn(GroupPlacer.solo(node.name())));
+            count.put(
+                    node.name(),
+                    state.groupStreams(SoloNames.group(node.name())).size());
         }
         for (GroupEntry group : state.groups().values()) {
-            int streams = state.streamsIn(group.name());
+            int streams = state.groupStreams(group.name()).size();
             group.target().forEach(node -> count.merge(node, streams, Integer::sum));
         }
         return count;

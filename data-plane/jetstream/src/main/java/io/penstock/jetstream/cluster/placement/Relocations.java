@@ -1,18 +1,20 @@
 package io.penstock.jetstream.cluster.placement;
 
-import io.penstock.jetstream.api.cluster.StreamApi;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.cluster.meta.GroupEntry;
+import io.penstock.jetstream.cluster.meta.GroupIndex;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
 import io.penstock.jetstream.cluster.meta.MetaRecord;
 import io.penstock.jetstream.cluster.meta.MetaState;
 import io.penstock.jetstream.cluster.meta.NodeEntry;
+import io.penstock.jetstream.cluster.meta.SoloNames;
 import io.penstock.protocol.jetstream.JsException;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;
-import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -31,6 +33,9 @@ public final class Relocations {
     /** So many streams are named for each reason; the rest are counted. */
     private static final int NAMED = 5;
 
+    /** Streams that one call looks at; the next call goes on behind them. */
+    private static final int STREAMS_A_CALL = 1000;
+
     /** What the place of a stream depends on: thousands of streams have a few of these. */
     private record Needs(
             int replicas, StorageType storage, long maxBytes, io.penstock.protocol.jetstream.Placement placement) {}
@@ -41,6 +46,9 @@ public final class Relocations {
     /** What the log was last told, by group. */
     private final Map<String, String> waiting = new TreeMap<>();
 
+    /** The search that the last call did not finish, or null. */
+    private Search unfinished;
+
     public Relocations(MetaMachine machine, GroupPlacer placing) {
         this.machine = machine;
         this.placing = placing;
@@ -50,11 +58,24 @@ public final class Relocations {
     public List<MetaRecord> next() {
         Map<String, String> troubles = troubles();
         waiting.keySet().retainAll(troubles.keySet());
+        Search resumed = unfinished != null && troubles.containsKey(unfinished.group) ? unfinished : null;
+        unfinished = null;
+        int budget = STREAMS_A_CALL;
         for (var trouble : troubles.entrySet()) {
-            Search search = new Search();
-            List<MetaRecord> move = search.in(trouble.getKey());
-            if (!move.isEmpty()) {
-                return move;
+            if (resumed != null && trouble.getKey().compareTo(resumed.group) < 0) {
+                continue;
+            }
+            Search search =
+                    resumed != null && resumed.group.equals(trouble.getKey()) ? resumed : new Search(trouble.getKey());
+            for (; search.hasNext() && budget > 0; budget--) {
+                List<MetaRecord> move = search.next();
+                if (!move.isEmpty()) {
+                    return move;
+                }
+            }
+            if (search.hasNext()) {
+                unfinished = search;
+                break;
             }
             report(trouble.getKey(), trouble.getValue(), search.stuck);
         }
@@ -71,7 +92,7 @@ public final class Relocations {
         Map<String, String> troubles = new TreeMap<>();
         for (NodeEntry node : state.nodes().values()) {
             if (node.state() == NodeEntry.State.DRAINING) {
-                troubles.put(GroupPlacer.solo(node.name()), node.name() + " is being evacuated");
+                troubles.put(SoloNames.group(node.name()), node.name() + " is being evacuated");
                 state.groups().values().stream()
                         .filter(group -> group.target().contains(node.name()))
                         .forEach(group -> troubles.put(
@@ -91,43 +112,66 @@ public final class Relocations {
         return troubles;
     }
 
-    /** One look through the streams of a group. */
+    /**
+     * One search through the streams of a group. Streams with tags go first: without them the group may take a node, and
+     * nothing else need be copied.
+     */
     private final class Search {
+        private final String group;
+        private final GroupIndex streams;
         private final Map<Needs, String> refused = new HashMap<>();
-
         /** Streams with nowhere to go, by the reason. */
         private final Map<String, List<StreamAssignment>> stuck = new TreeMap<>();
 
-        /** Streams with tags go first: without them the group may take a node, and nothing else need be copied. */
-        List<MetaRecord> in(String group) {
-            Map<Boolean, List<StreamAssignment>> byTags = machine.state().inGroup(group).stream()
-                    .filter(stream -> stream.group().equals(group))
-                    .collect(Collectors.partitioningBy(
-                            stream -> !GroupPlacer.tags(stream.config()).isEmpty()));
-            List<MetaRecord> move = first(byTags.get(true));
-            boolean taggedLeave = stuck.isEmpty() && !byTags.get(true).isEmpty() && GroupPlacer.soloNode(group) == null;
-            return !move.isEmpty() || taggedLeave ? move : first(byTags.get(false));
+        private Iterator<StreamAssignment> pass;
+        /** Whether this pass is the one for streams with tags. */
+        private boolean tagged;
+
+        private boolean sawTagged;
+
+        Search(String group) {
+            this.group = group;
+            this.streams = machine.state().groupStreams(group);
+            this.pass = streams.all().iterator();
+            this.tagged = !streams.tags().isEmpty();
         }
 
-        private List<MetaRecord> first(Collection<StreamAssignment> streams) {
-            for (StreamAssignment stream : streams) {
-                if (!stream.target().isEmpty()) {
-                    continue;
-                }
-                StreamConfig config = stream.config();
-                Needs needs = new Needs(config.numReplicas(), config.storage(), config.maxBytes(), config.placement());
-                if (!refused.containsKey(needs)) {
-                    try {
-                        GroupPlacer.Found found = placing.elsewhere(stream, config, "");
-                        LOG.info("stream {} goes from {} to {}", name(stream), stream.group(), found.group());
-                        return StreamApi.moving(stream, config, found);
-                    } catch (JsException e) {
-                        refused.put(needs, e.error().description());
-                    }
-                }
-                stuck.computeIfAbsent(refused.get(needs), reason -> new ArrayList<>())
-                        .add(stream);
+        boolean hasNext() {
+            if (tagged && !pass.hasNext()) {
+                tagged = false;
+                boolean taggedLeave = stuck.isEmpty() && sawTagged && SoloNames.node(group) == null;
+                pass = taggedLeave ? Collections.emptyIterator() : streams.all().iterator();
             }
+            return pass.hasNext();
+        }
+
+        /** Looks at one stream; the records that move it, empty when it stays. */
+        List<MetaRecord> next() {
+            StreamAssignment listed = pass.next();
+            StreamAssignment stream = machine.state().stream(listed.account(), listed.stream());
+            if (stream == null
+                    || !stream.group().equals(group)
+                    || GroupPlacer.tags(stream.config()).isEmpty() == tagged) {
+                return List.of();
+            }
+            sawTagged |= tagged;
+            return stream.target().isEmpty() ? place(stream) : List.of();
+        }
+
+        private List<MetaRecord> place(StreamAssignment stream) {
+            StreamConfig config = stream.config();
+            Needs needs = new Needs(config.numReplicas(), config.storage(), config.maxBytes(), config.placement());
+            if (!refused.containsKey(needs)) {
+                try {
+                    GroupPlacer.Found found = placing.elsewhere(stream, config, "");
+                    LOG.info("stream {} goes from {} to {}", name(stream), stream.group(), found.group());
+                    return found.records(stream, config, null);
+                } catch (JsException e) {
+                    refused.put(needs, e.error().description());
+                }
+            }
+            stuck.computeIfAbsent(refused.get(needs), reason -> new ArrayList<>())
+                    .add(stream);
             return List.of();
         }
     }

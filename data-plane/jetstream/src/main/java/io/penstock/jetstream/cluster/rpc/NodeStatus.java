@@ -1,5 +1,6 @@
 package io.penstock.jetstream.cluster.rpc;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,8 @@ import java.util.Map;
  * @param groups what is in each group led there, by its name in the metadata
  * @param led groups led there
  * @param leader who leads the metadata as far as it knows, empty when it knows of nobody
+ * @param loops its group loops; 0 from a release that has one loop
+ * @param memoryBound accounts that hold their share of its memory
  */
 public record NodeStatus(
         @JsonProperty("name") String name,
@@ -30,7 +33,14 @@ public record NodeStatus(
         @JsonProperty("accounts") List<String> accounts,
         @JsonProperty("groups") Map<String, Contents> groups,
         @JsonProperty("led") List<Led> led,
-        @JsonProperty("leader") String leader) {
+        @JsonProperty("leader") String leader,
+
+        @JsonProperty("loops") @JsonInclude(JsonInclude.Include.NON_DEFAULT)
+        int loops,
+
+        @JsonProperty("memory_bound") @JsonInclude(JsonInclude.Include.NON_EMPTY)
+        List<String> memoryBound)
+        implements PeerRequest.Notice {
     /**
      * What is in a group.
      *
@@ -69,7 +79,16 @@ public record NodeStatus(
     public NodeStatus {
         accounts = accounts == null ? List.of() : List.copyOf(accounts);
         groups = groups == null ? Map.of() : Map.copyOf(groups);
+        memoryBound = memoryBound == null ? List.of() : List.copyOf(memoryBound);
         led = led == null ? List.of() : List.copyOf(led);
         leader = leader == null ? "" : leader;
+    }
+
+    /** How many accounts and usage rows it lists. */
+    int entries() {
+        return accounts.size()
+                + groups.values().stream()
+                        .mapToInt(group -> group.usage().size())
+                        .sum();
     }
 }

@@ -1,68 +1,90 @@
 package io.penstock.jetstream.cluster.rpc;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.link.PeerLinks;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
-import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Questions between the nodes' metadata, as JSON over the peer link; everything arrives on the loop. */
+/**
+ * Sends and answers {@link PeerRequest}s. Handlers and replies run on the control loop; a request to this node itself
+ * calls its handler directly. Large messages are encoded and decoded in the background.
+ */
 public final class PeerRpc {
     private static final Logger LOG = LoggerFactory.getLogger(PeerRpc.class);
     private static final String CHANNEL = "metadata";
+    private static final int LARGE_BYTES = 16 * 1024;
+    /** So many accounts or streams make a message large. */
+    private static final int LARGE_ENTRIES = 256;
+    /** So many stream infos make a message large. */
+    private static final int LARGE_INFOS = 16;
 
+    private static final PeerRequest.Empty EMPTY = new PeerRequest.Empty();
+
+    /** Answers one kind of request, now or later on the control loop. */
+    public interface Handler<Q, R> {
+        void handle(String peer, Q request, Consumer<R> reply);
+    }
+
+    private final String self;
     private final PeerLinks links;
     private final GroupLoop loop;
+    private final Executor background;
+    private final Map<Verb, Handler<PeerRequest<?>, Object>> handlers = new EnumMap<>(Verb.class);
 
-    /** By kind of question; owned by the loop after the start. */
-    private final Map<String, BiFunction<String, ObjectNode, ObjectNode>> handlers = new TreeMap<>();
-
-    public PeerRpc(PeerLinks links, GroupLoop loop) {
+    public PeerRpc(String self, PeerLinks links, GroupLoop loop, Executor background) {
+        this.self = self;
         this.links = links;
         this.loop = loop;
+        this.background = background;
+    }
+
+    // --- answering ------------------------------------------------------------------------------------------------
+
+    /** Sets the handler of one kind of request; before {@link #serve}. */
+    public <R, Q extends PeerRequest<R>> void onRequest(Class<Q> type, Handler<Q, R> handler) {
+        handlers.put(Verb.of(type), (peer, request, reply) -> handler.handle(peer, type.cast(request), reply::accept));
+    }
+
+    /** Sets the handler of one kind of notice, which is given the sender; before {@link #serve}. */
+    public <Q extends PeerRequest.Notice> void onNotice(Class<Q> type, BiConsumer<String, Q> handler) {
+        onRequest(type, (peer, notice, reply) -> {
+            handler.accept(peer, notice);
+            reply.accept(EMPTY);
+        });
     }
 
     /**
-     * Answers one kind of question.
+     * Begins to answer.
      *
-     * @param handler is given the peer and the question; null for no answer
+     * @param linkChanged runs on the control loop when a link comes or goes
      */
-    public void on(String kind, BiFunction<String, ObjectNode, ObjectNode> handler) {
-        handlers.put(kind, handler);
-    }
-
-    /** Begins to answer. */
-    public void serve(Consumer<String> changed) {
-        links.serve(CHANNEL, request -> {
-            ObjectNode question;
-            try {
-                question = JetStreamJson.readOwn(request.payload(), ObjectNode.class);
-            } catch (UncheckedIOException e) {
-                request.fail("not a question: " + e.getMessage());
-                return;
-            }
-            loop.execute(() -> answer(request, question));
-        });
+    public void serve(Runnable linkChanged) {
+        links.serve(CHANNEL, incoming -> run(incoming.payload().length > LARGE_BYTES, () -> receive(incoming)));
         links.addListener(new PeerLinks.Listener() {
             @Override
             public void up(String peer) {
-                loop.execute(() -> changed.accept(peer));
+                loop.execute(linkChanged);
             }
 
             @Override
             public void down(String peer) {
-                loop.execute(() -> changed.accept(peer));
+                loop.execute(linkChanged);
             }
 
             @Override
@@ -72,76 +94,164 @@ public final class PeerRpc {
         });
     }
 
-    private void answer(PeerLinks.Request request, ObjectNode question) {
-        var handler = handlers.get(question.path("ask").asText());
-        if (handler == null) {
-            request.fail("nobody answers " + question.path("ask").asText());
+    private void receive(PeerLinks.Request incoming) {
+        try {
+            PeerRequest<?> request = Verb.decode(incoming.payload());
+            loop.execute(() -> answer(incoming, request));
+        } catch (UncheckedIOException e) {
+            incoming.fail("not a request: " + e.getMessage());
+        } catch (IllegalArgumentException e) {
+            incoming.fail(e.getMessage());
+        }
+    }
+
+    private void answer(PeerLinks.Request incoming, PeerRequest<?> request) {
+        Verb verb = Verb.of(request.getClass());
+        Handler<PeerRequest<?>, Object> handler = handlers.get(verb);
+        String refusal = handler == null ? "nobody answers " + verb.wireName() : refusal(incoming.peer(), request);
+        if (refusal != null) {
+            incoming.fail(refusal);
             return;
         }
         try {
-            ObjectNode answer = handler.apply(request.peer(), question);
-            request.reply(JetStreamJson.write(answer == null ? JetStreamJson.object() : answer));
+            handler.handle(
+                    incoming.peer(),
+                    request,
+                    reply -> run(isLarge(reply), () -> incoming.reply(JetStreamJson.write(reply))));
         } catch (RuntimeException e) {
-            LOG.error("question {} of {} failed", question.path("ask").asText(), request.peer(), e);
-            request.fail(String.valueOf(e.getMessage()));
+            LOG.error("request {} of {} failed", verb.wireName(), incoming.peer(), e);
+            incoming.fail(String.valueOf(e.getMessage()));
         }
     }
 
-    public static ObjectNode question(String kind) {
-        return JetStreamJson.object().put("ask", kind);
+    // --- asking ---------------------------------------------------------------------------------------------------
+
+    /** Whether a peer's link version allows this request. */
+    public boolean supports(String peer, PeerRequest<?> request) {
+        return refusal(peer, request) == null;
     }
 
-    /** Asks a peer; the answer, null when there is none, arrives on the loop. */
-    public void ask(String peer, ObjectNode question, Duration patience, Consumer<JsonNode> answer) {
-        var _ = links.request(peer, CHANNEL, JetStreamJson.write(question), patience)
-                .whenComplete((bytes, failure) -> {
-                    JsonNode parsed = bytes == null ? null : JetStreamJson.readOwn(bytes, ObjectNode.class);
-                    loop.execute(() -> answer.accept(parsed));
-                });
+    private String refusal(String peer, PeerRequest<?> request) {
+        return peer.equals(self) ? null : Verb.of(request.getClass()).refusal(peer, links.version(peer));
     }
 
-    /** Asks all peers that are there; done once all have answered or the patience is over. */
-    public void askAll(ObjectNode question, Duration patience, BiConsumer<String, JsonNode> answer, Runnable done) {
-        TreeSet<String> open = new TreeSet<>(up());
-        if (open.isEmpty()) {
-            done.run();
-            return;
-        }
-        for (String peer : new TreeSet<>(open)) {
-            ask(peer, question, patience, node -> {
-                if (node != null) {
-                    answer.accept(peer, node);
-                }
-                open.remove(peer);
-                if (open.isEmpty()) {
-                    done.run();
+    /**
+     * Asks a node. A request that is too new for the peer is not sent, and fails with an
+     * {@link UnsupportedOperationException} that names it.
+     *
+     * @param done gets the reply, or null and the reason why there is none
+     */
+    public <R> void ask(String peer, PeerRequest<R> request, Duration timeout, BiConsumer<R, Throwable> done) {
+        assert loop.inLoop();
+        String refusal = refusal(peer, request);
+        if (refusal != null) {
+            done.accept(null, new UnsupportedOperationException(refusal));
+        } else if (peer.equals(self)) {
+            askSelf(request, reply -> done.accept(reply, null));
+        } else {
+            var _ = links.request(peer, CHANNEL, Verb.encode(request), timeout).whenComplete((bytes, failure) -> {
+                if (failure == null) {
+                    run(bytes.length > LARGE_BYTES, () -> deliver(request, bytes, done));
+                } else {
+                    loop.execute(() -> done.accept(null, failure));
                 }
             });
         }
     }
 
-    /** Tells a peer something. */
-    public void tell(String peer, ObjectNode what) {
-        links.send(peer, CHANNEL, JetStreamJson.write(what));
+    @SuppressWarnings("unchecked") // A handler is registered with the reply type of its request.
+    private <R> void askSelf(PeerRequest<R> request, Consumer<R> done) {
+        handlers.get(Verb.of(request.getClass())).handle(self, request, reply -> done.accept((R) reply));
     }
 
-    public void tellAll(ObjectNode what) {
-        byte[] bytes = JetStreamJson.write(what);
-        up().forEach(peer -> links.send(peer, CHANNEL, bytes));
-    }
-
-    public boolean up(String peer) {
-        return links.up(peer);
-    }
-
-    /** Peers there is a link to. */
-    public SortedSet<String> up() {
-        TreeSet<String> up = new TreeSet<>();
-        for (String peer : links.peers()) {
-            if (links.up(peer)) {
-                up.add(peer);
-            }
+    private <R> void deliver(PeerRequest<R> request, byte[] bytes, BiConsumer<R, Throwable> done) {
+        try {
+            R reply = Verb.decodeReply(request, bytes);
+            loop.execute(() -> done.accept(reply, null));
+        } catch (UncheckedIOException e) {
+            loop.execute(() -> done.accept(null, e));
         }
-        return up;
+    }
+
+    /** Asks these nodes; {@code done} gets the replies that came in time, by node. */
+    public <R> void askAll(
+            Collection<String> peers, PeerRequest<R> request, Duration timeout, Consumer<Map<String, R>> done) {
+        Map<String, R> replies = new TreeMap<>();
+        Set<String> open = new HashSet<>(peers);
+        if (open.isEmpty()) {
+            done.accept(replies);
+        }
+        for (String peer : peers) {
+            ask(peer, request, timeout, (reply, failure) -> {
+                if (reply != null) {
+                    replies.put(peer, reply);
+                }
+                open.remove(peer);
+                if (open.isEmpty()) {
+                    done.accept(replies);
+                }
+            });
+        }
+    }
+
+    /** Sends a notice, which may get lost. Nothing happens when {@code peer} is empty. */
+    public void tell(String peer, PeerRequest.Notice notice) {
+        assert loop.inLoop();
+        if (peer.equals(self)) {
+            askSelf(notice, reply -> {});
+        } else if (!peer.isEmpty()) {
+            send(List.of(peer), notice);
+        }
+    }
+
+    /** Sends a notice to all linked peers. */
+    public void tellAll(PeerRequest.Notice notice) {
+        send(linked(), notice);
+    }
+
+    private void send(Collection<String> peers, PeerRequest.Notice notice) {
+        run(isLarge(notice), () -> {
+            byte[] bytes = Verb.encode(notice);
+            for (String peer : peers) {
+                String refusal = refusal(peer, notice);
+                if (refusal == null) {
+                    links.send(peer, CHANNEL, bytes);
+                } else {
+                    LOG.warn(refusal);
+                }
+            }
+        });
+    }
+
+    // --- links ----------------------------------------------------------------------------------------------------
+
+    /** Whether a node is this one, or linked to it. Any thread. */
+    public boolean online(String node) {
+        return node.equals(self) || links.up(node);
+    }
+
+    /** The peers there is a link to. Any thread. */
+    public SortedSet<String> linked() {
+        SortedSet<String> linked = new TreeSet<>(links.peers());
+        linked.removeIf(peer -> !links.up(peer));
+        return linked;
+    }
+
+    private static boolean isLarge(Object message) {
+        return switch (message) {
+            case NodeStatus status -> status.entries() > LARGE_ENTRIES;
+            case PeerRequest.QuotaCountReply count ->
+                count.led().size() + count.followed().size() > LARGE_ENTRIES;
+            case ObjectNode infos -> infos.size() > LARGE_INFOS;
+            default -> false;
+        };
+    }
+
+    private void run(boolean large, Runnable task) {
+        if (large) {
+            background.execute(task);
+        } else {
+            task.run();
+        }
     }
 }

@@ -1,4 +1,4 @@
-package io.penstock.jetstream.cluster.meta;
+package io.penstock.jetstream.account;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

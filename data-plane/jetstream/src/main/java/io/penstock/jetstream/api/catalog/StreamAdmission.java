@@ -1,0 +1,123 @@
+package io.penstock.jetstream.api.catalog;
+
+import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.jetstream.account.Resources;
+import io.penstock.jetstream.account.Restrictions;
+import io.penstock.jetstream.api.request.AccountPolicy;
+import io.penstock.jetstream.api.request.RequestBodies;
+import io.penstock.jetstream.config.StreamConfigRules;
+import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.quota.QuotaKey;
+import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.InvalidJsonException;
+import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.JsException;
+import io.penstock.protocol.jetstream.StorageType;
+import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+
+/**
+ * The checks of a stream's configuration that hold on a node alone and in a cluster alike. Each throws a {@link
+ * JsException} to refuse.
+ */
+public final class StreamAdmission {
+    private StreamAdmission() {}
+
+    /** Reads the body of a request to create a stream. */
+    public static RequestBodies.StreamRequest readCreate(ApiCall call, String name) throws InvalidJsonException {
+        RequestBodies.StreamRequest request =
+                RequestBodies.stream(call, name, call.account().host().options().strict());
+        if (request.config().sealed()) {
+            throw JsError.STREAM_INVALID_CONFIG.raise("stream configuration for create can not be sealed");
+        }
+        return request;
+    }
+
+    /**
+     * The configuration that a create asks for, with the account's policy and the defaults.
+     *
+     * @param existing that of the stream with this name, or null
+     */
+    public static StreamConfig forCreate(
+            HostedAccount account, StreamConfig existing, RequestBodies.StreamRequest request) {
+        StreamConfig wanted = AccountPolicy.create(account, existing, request.config());
+        return rules(account, wanted, request.pedantic()).check(wanted);
+    }
+
+    public static StreamConfig forUpdate(ApiCall call, StreamConfig before, RequestBodies.StreamRequest request) {
+        StreamConfig wanted = AccountPolicy.update(call, before, request.config());
+        return rules(call.account(), wanted, request.pedantic()).checkUpdate(before, wanted);
+    }
+
+    public static StreamConfig forRestore(HostedAccount account, StreamConfig given) {
+        return rules(account, given, false).check(given);
+    }
+
+    private static StreamConfigRules rules(HostedAccount account, StreamConfig config, boolean pedantic) {
+        return new StreamConfigRules(
+                account.host().options(), limits(account, Math.max(1, config.numReplicas())), pedantic);
+    }
+
+    private static JetStreamLimits limits(HostedAccount account, int replicas) {
+        JetStreamLimits limits = Resources.limits(account.context(), replicas);
+        if (limits == null) {
+            throw JsError.NO_LIMITS.raise();
+        }
+        return limits;
+    }
+
+    /** @param taken whether another stream of the account has a subject that overlaps with this one */
+    public static void checkOverlap(StreamConfig config, Predicate<String> taken) {
+        if (config.subjects().stream().anyMatch(taken)) {
+            throw JsError.STREAM_SUBJECT_OVERLAP.raise();
+        }
+    }
+
+    /**
+     * Checks a stream against the account's restriction and limits, and a new one against this node's memory.
+     *
+     * @param before its configuration so far, null for a new one
+     * @param others number and reservations of the account's other streams, by tier; 0 stands for all
+     */
+    public static void checkLimits(
+            HostedAccount account, StreamConfig config, StreamConfig before, IntFunction<Resources.Usage> others) {
+        Restrictions.checkStream(account.context(), config, before);
+        JetStreamLimits limits = limits(account, config.numReplicas());
+        boolean tiered = !account.limits().tiers().isEmpty();
+        Resources.Usage reserved = others.apply(tiered ? config.numReplicas() : 0);
+        // A stream that is scaled is a new one to the other tier.
+        boolean enters = before == null || (tiered && before.numReplicas() != config.numReplicas());
+        if (enters && limits.streams() > 0 && reserved.streams() >= limits.streams()) {
+            throw JsError.MAXIMUM_STREAMS_LIMIT.raise();
+        }
+        if (config.maxConsumers() > 0 && limits.consumers() > 0 && config.maxConsumers() > limits.consumers()) {
+            throw JsError.MAXIMUM_CONSUMERS_LIMIT.raise();
+        }
+        boolean memory = config.storage() == StorageType.MEMORY;
+        long most = memory ? limits.memoryBytes() : limits.storageBytes();
+        long wanted = config.maxBytes() > 0 ? reservation(config, tiered) : enters ? 1 : 0;
+        // An account above a limit that was lowered may still make changes that reserve no more.
+        boolean grows = enters || wanted > reservation(before, tiered);
+        if (grows && most >= 0 && wanted > most - (memory ? reserved.reservedMemory() : reserved.reservedStorage())) {
+            throw noRoom(config);
+        }
+        ApiError noMemory = before == null ? account.context().memoryRefusal(0) : null;
+        if (noMemory != null) {
+            throw new JsException(noMemory);
+        }
+    }
+
+    static JsException noRoom(StreamConfig config) {
+        return (config.storage() == StorageType.MEMORY
+                        ? JsError.MEMORY_RESOURCES_EXCEEDED
+                        : JsError.STORAGE_RESOURCES_EXCEEDED)
+                .raise();
+    }
+
+    /** The limits of a tier count one replica; without tiers every replica counts. */
+    private static long reservation(StreamConfig config, boolean tiered) {
+        return QuotaKey.times(Math.max(0, config.maxBytes()), tiered ? 1 : config.numReplicas());
+    }
+}

@@ -1,0 +1,79 @@
+package io.penstock.jetstream.api.catalog;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.jetstream.api.request.Pages;
+import io.penstock.jetstream.api.request.Requests;
+import io.penstock.jetstream.api.request.Responder;
+import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.loop.Slices;
+import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * One page of an account's streams, as STREAM.NAMES and STREAM.LIST ask for it.
+ *
+ * @param total the streams that match the request's subject
+ * @param offset of the first on the page
+ */
+public record StreamPage<T>(int total, int offset, int limit, List<T> streams) {
+    /** Subjects of so many streams are compared in one turn. */
+    private static final int SLICE = 1000;
+
+    /**
+     * Walks the streams in slices, taking turns with other accounts. Called on the control loop.
+     *
+     * @param streams in the order of their names
+     */
+    public static <T> void find(
+            HostedAccount account,
+            Requests.StreamsPaged request,
+            int limit,
+            Iterator<T> streams,
+            Function<T, StreamConfig> config,
+            Consumer<StreamPage<T>> done) {
+        String subject =
+                request.subject() == null || request.subject().isEmpty() ? null : Subjects.fromUtf8(request.subject());
+        List<T> page = new ArrayList<>();
+        int[] total = {0};
+        Consumer<T> visit = stream -> {
+            if ((subject == null || overlaps(config.apply(stream), subject))
+                    && total[0]++ >= request.offset()
+                    && page.size() < limit) {
+                page.add(stream);
+            }
+        };
+        Runnable end =
+                () -> done.accept(new StreamPage<>(total[0], Pages.from(request.offset(), total[0]), limit, page));
+        BooleanSupplier step = () -> Slices.step(streams, SLICE, visit, end);
+        if (step.getAsBoolean()) {
+            account.context().inSlices(step);
+        }
+    }
+
+    private static boolean overlaps(StreamConfig config, String subject) {
+        return config.subjects().stream().anyMatch(own -> Subjects.overlap(Subjects.fromUtf8(own), subject));
+    }
+
+    /** The fields of an answer that describe the page. */
+    public ObjectNode fields() {
+        return Pages.page(total, offset, limit);
+    }
+
+    /** Answers STREAM.NAMES. */
+    public void answerNames(ApiCall call, Function<T, String> name) {
+        ObjectNode fields = fields();
+        if (offset > 0 && offset == total) {
+            fields.putNull("streams");
+        } else {
+            streams.stream().map(name).forEach(fields.putArray("streams")::add);
+        }
+        Responder.ok(call, "stream_names_response", fields);
+    }
+}

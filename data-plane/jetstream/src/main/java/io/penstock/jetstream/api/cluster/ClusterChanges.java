@@ -1,0 +1,244 @@
+package io.penstock.jetstream.api.cluster;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.jetstream.account.StreamDirectory;
+import io.penstock.jetstream.api.catalog.ChangeQueue;
+import io.penstock.jetstream.api.catalog.ConsumerLimitChanges;
+import io.penstock.jetstream.api.catalog.StreamAdmission;
+import io.penstock.jetstream.api.catalog.StreamChange;
+import io.penstock.jetstream.api.request.DeletionProtection;
+import io.penstock.jetstream.api.request.RequestBodies;
+import io.penstock.jetstream.api.request.Responder;
+import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.backup.RestoreTarget;
+import io.penstock.jetstream.cluster.meta.MetaMachine;
+import io.penstock.jetstream.cluster.meta.MetaRecord;
+import io.penstock.jetstream.cluster.placement.GroupPlacer;
+import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.host.GroupHosts;
+import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.protocol.jetstream.InvalidJsonException;
+import io.penstock.protocol.jetstream.JetStreamJson;
+import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.JsException;
+import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.List;
+
+/**
+ * Creates, changes and deletes streams as the metadata leader. A create or an update is answered by the stream's leader,
+ * once that has applied it. Owned by the control loop.
+ */
+public final class ClusterChanges {
+    /** So many changes of one account may wait for their turn; its further requests stay in its request queue. */
+    public static final int MAX_WAITING_CHANGES = 256;
+
+    static final String CREATE = "stream_create_response";
+    static final String UPDATE = "stream_update_response";
+    static final String DELETE = "stream_delete_response";
+    static final String CANCEL_MOVE = "stream_cancel_move_response";
+
+    private final GroupHosts hosts;
+    private final MetaMachine machine;
+    private final GroupPlacer placer;
+    private final StreamLists lists;
+    private final ChangeQueue queue;
+    private final boolean strict;
+
+    public ClusterChanges(
+            GroupHosts hosts, MetaMachine machine, GroupPlacer placer, StreamLists lists, ChangeQueue queue) {
+        this.hosts = hosts;
+        this.machine = machine;
+        this.placer = placer;
+        this.lists = lists;
+        this.queue = queue;
+        this.strict = hosts.control().options().strict();
+    }
+
+    RestoreTarget restore(HostedAccount account, StreamConfig asked) {
+        return new RestoredInCluster(machine, placer, queue, lists, account, asked);
+    }
+
+    // --- create and update ----------------------------------------------------------------------------------------
+
+    void create(ApiCall call, String name) throws InvalidJsonException {
+        RequestBodies.StreamRequest request = StreamAdmission.readCreate(call, name);
+        HostedAccount account = call.account();
+        StreamChange.begin(queue, call, CREATE, change -> {
+            StreamAssignment existing = machine.state().stream(account.name(), name);
+            StreamConfig before = existing == null ? null : machine.state().desired(existing);
+            StreamConfig config = StreamAdmission.forCreate(account, before, request);
+            if (existing == null) {
+                MetadataChecks.check(machine, account, config, null);
+                GroupPlacer.Found found = placer.find(
+                        account.context().isMetering()
+                                ? config.toBuilder().maxBytes(-1).build()
+                                : config);
+                set(change, null, config, 0, found);
+            } else if (!config.equals(before)) {
+                throw JsError.STREAM_NAME_EXIST.raise();
+            } else if (existing.target().isEmpty()) {
+                set(change, before, config, existing.generation(), new GroupPlacer.Found(existing.group(), null));
+            } else {
+                showUnchanged(change, name);
+            }
+        });
+    }
+
+    private void set(
+            StreamChange change, StreamConfig before, StreamConfig config, long generation, GroupPlacer.Found found) {
+        ApiCall call = change.call();
+        MetaRecord set = new MetaRecord.StreamSet(
+                call.account().name(),
+                config.name(),
+                generation,
+                JetStreamJson.write(config),
+                found.group(),
+                request(call, true));
+        List<MetaRecord> records = found.made() == null ? List.of(set) : List.of(found.made(), set);
+        change.withRoom(before, config, () -> propose(change, records, () -> {}));
+    }
+
+    void update(ApiCall call, String name) throws InvalidJsonException {
+        RequestBodies.StreamRequest request = RequestBodies.update(call, name, strict);
+        existing(call, name);
+        update(call, name, request);
+    }
+
+    private void update(ApiCall call, String name, RequestBodies.StreamRequest request) {
+        StreamChange.begin(queue, call, UPDATE, change -> {
+            StreamAssignment existing = existing(call, name);
+            StreamConfig before = machine.state().desired(existing);
+            StreamConfig config = StreamAdmission.forUpdate(call, before, request);
+            MetadataChecks.check(machine, call.account(), config, before);
+            checkConsumers(change, config, () -> {
+                if (!existing.equals(machine.state().stream(existing.account(), name))) {
+                    change.end();
+                    update(call, name, request);
+                } else if (!existing.target().isEmpty() && config.equals(before)) {
+                    showUnchanged(change, name);
+                } else {
+                    List<MetaRecord> records =
+                            placer.target(existing, config).records(existing, config, request(call, false));
+                    // When a move has begun or ended meanwhile, the update is worked out anew.
+                    change.withRoom(
+                            before,
+                            config,
+                            () -> propose(change, records, () -> {}, () -> update(call, name, request)));
+                }
+            });
+        });
+    }
+
+    /** Checks new consumer limits on the loop of this node's replica, if it has one; goes on on the control loop. */
+    private void checkConsumers(StreamChange change, StreamConfig config, Runnable next) {
+        int loop = change.call().account().context().shared().directory().loopOf(config.name());
+        if (config.consumerLimits() == null || loop == StreamDirectory.NOWHERE) {
+            next.run();
+            return;
+        }
+        change.on(hosts.byIndex(loop), moved -> {
+            StreamMachine stream = moved.account().machine(config.name());
+            if (stream != null) {
+                ConsumerLimitChanges.check(stream, config);
+            }
+            change.on(hosts.control(), back -> next.run());
+        });
+    }
+
+    /** Answers a change that changes nothing of a moving stream: a new version would begin its copy anew. */
+    private void showUnchanged(StreamChange change, String name) {
+        ApiCall call = change.call();
+        lists.gather(call.account().name(), List.of(name), found -> {
+            if (found.get(name) instanceof ObjectNode info) {
+                Responder.ok(call, change.type(), info);
+            }
+        });
+        change.end();
+    }
+
+    private static StreamAssignment.Request request(ApiCall call, boolean create) {
+        return new StreamAssignment.Request(create, call.subject(), call.reply(), call.body(), call.origin());
+    }
+
+    // --- delete and move ------------------------------------------------------------------------------------------
+
+    void delete(ApiCall call, String name) {
+        RequestBodies.expectEmpty(call);
+        StreamChange.begin(queue, call, DELETE, change -> {
+            StreamAssignment stream = existing(call, name);
+            DeletionProtection.checkDelete(call, machine.state().desired(stream));
+            propose(change, List.of(new MetaRecord.StreamDeleted(stream.account(), name, stream.generation())), () -> {
+                Responder.success(call, DELETE);
+                call.account().advisories().stream("DELETED", name, "delete");
+            });
+        });
+    }
+
+    void removePeer(ApiCall call, String type, String name) throws InvalidJsonException {
+        RequestBodies.Peer request = RequestBodies.peer(call, strict);
+        String group = existing(call, name).group();
+        String peer = SystemApi.node(machine.state(), request.peer(), request.peerId());
+        if (peer == null || !machine.state().replicas(group).contains(peer)) {
+            throw JsError.CLUSTER_PEER_NOT_MEMBER.raise();
+        }
+        StreamChange.begin(queue, call, type, change -> {
+            StreamAssignment stream = existing(call, name);
+            if (!stream.target().isEmpty()) {
+                throw JsError.STREAM_MOVE_IN_PROGRESS.raise();
+            }
+            GroupPlacer.Found found;
+            try {
+                found = placer.elsewhere(stream, stream.config(), peer);
+            } catch (JsException e) {
+                throw JsError.PEER_REMAP.raise();
+            }
+            propose(change, found.records(stream, stream.config(), null), () -> Responder.success(call, type));
+        });
+    }
+
+    void cancelMove(ApiCall call, String name) {
+        StreamChange.begin(queue, call, CANCEL_MOVE, change -> {
+            StreamAssignment stream = existing(call, name);
+            if (stream.target().isEmpty()) {
+                throw JsError.STREAM_RECONFIGURE_NOT_IN_PROGRESS.raise();
+            }
+            propose(
+                    change,
+                    GroupPlacer.Found.STAYS.records(stream, stream.config(), null),
+                    () -> Responder.success(call, CANCEL_MOVE),
+                    () -> cancelMove(call, name));
+        });
+    }
+
+    // --- the log --------------------------------------------------------------------------------------------------
+
+    private StreamAssignment existing(ApiCall call, String name) {
+        return MetadataChecks.existing(machine.state(), call.account().name(), name);
+    }
+
+    private void propose(StreamChange change, List<MetaRecord> records, Runnable accepted) {
+        propose(
+                change,
+                records,
+                accepted,
+                () -> Responder.error(change.call(), change.type(), JsError.CLUSTER_NOT_AVAIL.of()));
+    }
+
+    /** @param overtaken runs when the metadata changed so that the records did not fit */
+    private void propose(StreamChange change, List<MetaRecord> records, Runnable accepted, Runnable overtaken) {
+        machine.propose(records, new MetaMachine.Outcome() {
+            @Override
+            public void applied(boolean fits) {
+                change.end();
+                (fits ? accepted : overtaken).run();
+            }
+
+            @Override
+            public void failed(Throwable cause) {
+                // The outcome is unknown, so there is no answer.
+                change.end();
+            }
+        });
+    }
+}

@@ -1,0 +1,94 @@
+package io.penstock.jetstream.cluster;
+
+import io.penstock.jetstream.assignment.GroupAssignment;
+import io.penstock.jetstream.cluster.hosting.LocalGroups;
+import io.penstock.jetstream.cluster.meta.GroupEntry;
+import io.penstock.jetstream.cluster.meta.MetaMachine;
+import io.penstock.jetstream.cluster.meta.MetaStore;
+import io.penstock.jetstream.cluster.meta.NodeEntry;
+import io.penstock.jetstream.cluster.rpc.PeerRequest;
+import io.penstock.jetstream.cluster.rpc.PeerRpc;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Opens the groups that the metadata assigns to this node, and reports those whose streams are gone from the disk. Owned
+ * by the control loop.
+ */
+public final class GroupOpener {
+    private enum Loss {
+        /** Until we report this loss, a {@code rejoining} entry refers to an older one. */
+        UNREPORTED,
+        /** It is reported again until the metadata has it. */
+        REPORTED
+    }
+
+    private final String self;
+    private final String incarnation;
+    private final MetaMachine machine;
+    private final MetaStore store;
+    private final LocalGroups groups;
+    private final PeerRpc rpc;
+
+    /** Groups this node ever had a replica of: it does not found them a second time. */
+    private final Set<String> everHosted;
+
+    private final Map<String, Loss> losses = new TreeMap<>();
+
+    public GroupOpener(
+            String self, String incarnation, MetaMachine machine, MetaStore store, LocalGroups groups, PeerRpc rpc) {
+        this.self = self;
+        this.incarnation = incarnation;
+        this.machine = machine;
+        this.store = store;
+        this.groups = groups;
+        this.rpc = rpc;
+        this.everHosted = store.hosted();
+    }
+
+    /** Opens all groups of this node; completes when they are open, or fails as the first that cannot be opened. */
+    public CompletableFuture<Void> openAll() {
+        return CompletableFuture.allOf(
+                machine.state().groups().values().stream().map(this::open).toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** The metadata has a new entry for a group. */
+    public void changed(GroupEntry group) {
+        if (group.rejoining().contains(self)) {
+            losses.remove(group.name(), Loss.REPORTED);
+        }
+        var _ = open(group);
+    }
+
+    private CompletableFuture<Void> open(GroupEntry group) {
+        NodeEntry node = machine.state().node(self);
+        boolean known =
+                node != null && node.incarnation().equals(incarnation) && node.state() != NodeEntry.State.REMOVED;
+        if (!known || !group.target().contains(self)) {
+            return CompletableFuture.completedFuture(null);
+        }
+        boolean founds = group.founders().contains(self)
+                && node.joined() < group.created()
+                && !everHosted.contains(group.name());
+        if (everHosted.add(group.name())) {
+            store.hosted(everHosted);
+        }
+        return groups.open(
+                new GroupAssignment(group.name(), founds ? group.founders() : List.of(), group.ranked()),
+                () -> losses.put(group.name(), Loss.UNREPORTED));
+    }
+
+    /** Tells the metadata leader which replicas this node has lost. */
+    public void reportLosses() {
+        if (machine.leader().isEmpty()) {
+            return;
+        }
+        for (String group : List.copyOf(losses.keySet())) {
+            losses.put(group, Loss.REPORTED);
+            rpc.tell(machine.leader(), new PeerRequest.Lost(group));
+        }
+    }
+}

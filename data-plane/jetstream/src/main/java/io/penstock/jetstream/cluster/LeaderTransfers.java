@@ -1,0 +1,91 @@
+package io.penstock.jetstream.cluster;
+
+import io.penstock.consensus.GroupLoop;
+import io.penstock.consensus.ReplicatedLog.Role;
+import io.penstock.jetstream.cluster.hosting.LocalGroup;
+import io.penstock.jetstream.cluster.hosting.LocalGroups;
+import io.penstock.jetstream.cluster.membership.StatusExchange;
+import io.penstock.jetstream.cluster.meta.GroupEntry;
+import io.penstock.jetstream.cluster.meta.MetaMachine;
+import io.penstock.jetstream.cluster.placement.LeaderBalancer;
+import io.penstock.jetstream.cluster.rpc.NodeStatus;
+import io.penstock.jetstream.cluster.rpc.PeerRequest;
+import io.penstock.jetstream.cluster.rpc.PeerRpc;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Carries out the {@link LeaderBalancer}'s transfers, one at a time. Owned by the control loop. */
+public final class LeaderTransfers {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderTransfers.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    private final MetaMachine machine;
+    private final StatusExchange statuses;
+    private final LocalGroups groups;
+    private final PeerRpc rpc;
+    private final GroupLoop loop;
+    private final long balanceNanos;
+    private boolean transferring;
+
+    /** @param balanceNanos how long a leader that does not rank first is left in place */
+    public LeaderTransfers(
+            MetaMachine machine,
+            StatusExchange statuses,
+            LocalGroups groups,
+            PeerRpc rpc,
+            GroupLoop loop,
+            long balanceNanos) {
+        this.machine = machine;
+        this.statuses = statuses;
+        this.groups = groups;
+        this.rpc = rpc;
+        this.loop = loop;
+        this.balanceNanos = balanceNanos;
+        rpc.onNotice(PeerRequest.Transfer.class, (peer, notice) -> transfer(notice.group(), notice.node()));
+    }
+
+    /** As the metadata leader, asks for the next transfer. */
+    void balance() {
+        LeaderBalancer.Transfer next = transferring ? null : LeaderBalancer.next(leaders(), balanceNanos);
+        if (next == null) {
+            return;
+        }
+        LOG.info("group {}: {} is to lead instead of {}", next.group(), next.to(), next.from());
+        transferring = true;
+        // The pause lets the statuses show the new leader.
+        rpc.ask(
+                next.from(),
+                new PeerRequest.Transfer(next.group(), next.to()),
+                TIMEOUT,
+                (reply, failure) -> loop.schedule(TIMEOUT.toNanos(), () -> transferring = false));
+    }
+
+    private List<LeaderBalancer.Group> leaders() {
+        List<LeaderBalancer.Group> seen = new ArrayList<>();
+        for (String member : machine.state().members()) {
+            NodeStatus status = statuses.of(member);
+            for (NodeStatus.Led led : status == null ? List.<NodeStatus.Led>of() : status.led()) {
+                GroupEntry entry = machine.state().group(led.group());
+                if (entry != null) {
+                    seen.add(new LeaderBalancer.Group(
+                            led.group(), entry.ranked(), member, led.ledNanos(), led.current(), led.whole()));
+                }
+            }
+        }
+        return seen;
+    }
+
+    private void transfer(String name, String node) {
+        LocalGroup group = groups.get(name);
+        if (group != null && group.log().role() == Role.LEADER) {
+            group.change(log -> log.transferLeadership(node), loop, failure -> {
+                if (failure != null) {
+                    LOG.info("group {}: {} does not take over: {}", name, node, failure.getMessage());
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.penstock.jetstream.cluster;
+
+import io.penstock.consensus.GroupLoop;
+import io.penstock.consensus.ReplicatedLog.Role;
+import io.penstock.jetstream.cluster.hosting.LocalGroup;
+import io.penstock.jetstream.cluster.hosting.LocalGroups;
+import io.penstock.jetstream.cluster.meta.MetaMachine;
+import io.penstock.jetstream.host.EachLoop;
+import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.host.GroupHosts;
+import io.penstock.jetstream.loop.Countdown;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/** Lets other nodes lead everything that this one leads, before it stops. */
+public final class LeadershipHandOver {
+    /** How long consumer progress may take into the logs before leadership is handed over all the same. */
+    private static final long SETTLE_NANOS = 1_000_000_000L;
+
+    private final GroupHosts hosts;
+    private final LocalGroups groups;
+    private final MetaMachine machine;
+    private final GroupLoop control;
+
+    public LeadershipHandOver(GroupHosts hosts, LocalGroups groups, MetaMachine machine) {
+        this.hosts = hosts;
+        this.groups = groups;
+        this.machine = machine;
+        this.control = hosts.control().loop();
+    }
+
+    /** Completes when every transfer has succeeded or failed. Any thread. */
+    public CompletableFuture<Void> run() {
+        CompletableFuture<Void> settled = new CompletableFuture<>();
+        GroupLoop.Timer timeout = control.schedule(SETTLE_NANOS, () -> settled.complete(null));
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        var _ = settled.thenRun(() -> {
+            timeout.cancel();
+            transferAll(() -> {
+                hosts.forEach(GroupHost::resume);
+                done.complete(null);
+            });
+        });
+        EachLoop.run(hosts.all(), GroupHost::settle, control, () -> settled.complete(null));
+        return done;
+    }
+
+    private void transferAll(Runnable done) {
+        List<LocalGroup> all = new ArrayList<>(groups.all());
+        if (machine.started()) {
+            all.add(new LocalGroup(machine.log(), control));
+        }
+        Countdown transfers = new Countdown(done);
+        for (LocalGroup group : all) {
+            if (group.log().role() == Role.LEADER && !group.successors().isEmpty()) {
+                Runnable transferred = transfers.part();
+                group.change(log -> log.transferLeadership(""), control, failure -> transferred.run());
+            }
+        }
+        transfers.start();
+    }
+}

@@ -1,0 +1,170 @@
+package io.penstock.jetstream.cluster;
+
+import io.penstock.consensus.GroupLoop;
+import io.penstock.consensus.RaftGroup;
+import io.penstock.consensus.ReplicatedLog.Role;
+import io.penstock.jetstream.cluster.hosting.LocalGroup;
+import io.penstock.jetstream.cluster.hosting.LocalGroups;
+import io.penstock.jetstream.cluster.membership.MembershipStatus;
+import io.penstock.jetstream.cluster.meta.GroupEntry;
+import io.penstock.jetstream.cluster.meta.MetaMachine;
+import io.penstock.jetstream.cluster.placement.ReplicaReconciler;
+import io.penstock.jetstream.cluster.rpc.PeerRequest;
+import io.penstock.jetstream.cluster.rpc.PeerRpc;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Brings the replicas of the groups led here to what the metadata wants, one change a group at a time, and leaves groups
+ * that have removed this node. Decides on the control loop, which owns it; each change runs on its group's loop.
+ */
+public final class ReplicaChanges {
+    private static final Logger LOG = LoggerFactory.getLogger(ReplicaChanges.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    private final String self;
+    private final MetaMachine machine;
+    private final LocalGroups groups;
+    private final MembershipStatus membership;
+    private final PeerRpc rpc;
+    private final GroupLoop loop;
+
+    /** Groups, the metadata's too, with a change under way. */
+    private final Set<String> changing = new HashSet<>();
+
+    private int handOvers;
+
+    public ReplicaChanges(
+            String self,
+            MetaMachine machine,
+            LocalGroups groups,
+            MembershipStatus membership,
+            PeerRpc rpc,
+            GroupLoop loop) {
+        this.self = self;
+        this.machine = machine;
+        this.groups = groups;
+        this.membership = membership;
+        this.rpc = rpc;
+        this.loop = loop;
+        rpc.onRequest(PeerRequest.Member.class, (peer, request, reply) -> reply.accept(member(peer, request.group())));
+    }
+
+    private PeerRequest.MemberReply member(String peer, String name) {
+        LocalGroup group = groups.get(name);
+        if (group == null || group.log().role() != Role.LEADER) {
+            return new PeerRequest.MemberReply(group != null, null);
+        }
+        return new PeerRequest.MemberReply(
+                true, group.log().replicas().stream().anyMatch(r -> r.node().equals(peer)));
+    }
+
+    // --- as a leader ----------------------------------------------------------------------------------------------
+
+    /** Begins the next change of each placement group that this node leads. */
+    public void step() {
+        for (LocalGroup group : groups.all()) {
+            if (group.log().role() != Role.LEADER) {
+                continue;
+            }
+            GroupEntry entry = machine.state().group(group.name());
+            if (membership.isRemoved()) {
+                handOver(group);
+            } else if (entry != null) {
+                reconcile(group, entry.target(), List.of(), entry.rejoining());
+            }
+        }
+    }
+
+    void reconcileMetadata(List<String> voters, List<String> learners) {
+        reconcile(new LocalGroup(machine.log(), loop), voters, learners, List.of());
+    }
+
+    /** A removed node gets no more metadata, so another node must lead the group and remove this one. */
+    private void handOver(LocalGroup group) {
+        List<String> able = group.successors();
+        if (!able.isEmpty() && !changing.contains(group.name())) {
+            // A node that lost its disk may not lead yet, so each attempt asks another.
+            String next = able.get(handOvers++ % able.size());
+            change(group, "is handed over to " + next + ", this node was removed", log -> log.transferLeadership(next));
+        }
+    }
+
+    private void reconcile(LocalGroup group, List<String> voters, List<String> learners, List<String> rejoining) {
+        if (changing.contains(group.name()) || voters.isEmpty()) {
+            return;
+        }
+        switch (ReplicaReconciler.next(voters, learners, rejoining, group.log().replicas(), self)) {
+            case ReplicaReconciler.Step.None _ -> {}
+            case ReplicaReconciler.Step.Add(String node) -> addLearner(group, node);
+            case ReplicaReconciler.Step.Promote(String node) ->
+                change(group, "lets " + node + " vote", log -> log.promote(node));
+            case ReplicaReconciler.Step.Remove(String node) ->
+                change(group, "lets " + node + " go", log -> log.removeReplica(node));
+            case ReplicaReconciler.Step.HandOver(String node) ->
+                change(group, "is handed over to " + node, log -> log.transferLeadership(node));
+            case ReplicaReconciler.Step.Clear(String node) ->
+                rpc.tell(machine.leader(), new PeerRequest.Cleared(group.name(), node));
+        }
+    }
+
+    /** The node must open the group first. Otherwise, after losing its disk, it could not tell this addition from an older one. */
+    private void addLearner(LocalGroup group, String node) {
+        if (!rpc.online(node) || !changing.add(group.name())) {
+            return;
+        }
+        rpc.ask(node, new PeerRequest.Member(group.name()), TIMEOUT, (reply, failure) -> {
+            changing.remove(group.name());
+            boolean open = reply != null && !Boolean.FALSE.equals(reply.open());
+            if ((open || group.name().equals(MetaMachine.GROUP)) && group.log().role() == Role.LEADER) {
+                change(group, "takes up " + node, log -> log.addLearner(node));
+            }
+        });
+    }
+
+    private void change(LocalGroup group, String what, Function<RaftGroup, CompletionStage<Void>> change) {
+        changing.add(group.name());
+        LOG.info("group {} {}", group.name(), what);
+        group.change(change, loop, failure -> {
+            changing.remove(group.name());
+            if (failure != null) {
+                LOG.info("group {} {}: not this time: {}", group.name(), what, failure.getMessage());
+            }
+        });
+    }
+
+    // --- leaving --------------------------------------------------------------------------------------------------
+
+    /** Deletes each replica that the metadata no longer wants here, once its group's leader has removed this node. */
+    public void leaveUnwanted() {
+        if (machine.leader().isEmpty()) {
+            return;
+        }
+        for (LocalGroup group : groups.all()) {
+            if (unwanted(group.name())) {
+                machine.state().replicas(group.name()).stream()
+                        .filter(rpc::online)
+                        .forEach(node -> leaveIfRemoved(group.name(), node));
+            }
+        }
+    }
+
+    private boolean unwanted(String group) {
+        GroupEntry entry = machine.state().group(group);
+        return entry != null && !entry.target().contains(self);
+    }
+
+    private void leaveIfRemoved(String group, String node) {
+        rpc.ask(node, new PeerRequest.Member(group), TIMEOUT, (reply, failure) -> {
+            if (reply != null && Boolean.FALSE.equals(reply.member()) && unwanted(group)) {
+                groups.remove(group);
+            }
+        });
+    }
+}

@@ -1,0 +1,101 @@
+package io.penstock.jetstream.cluster.membership;
+
+import io.penstock.jetstream.cluster.meta.MetaMachine;
+import io.penstock.jetstream.cluster.meta.MetaRecord;
+import io.penstock.jetstream.cluster.meta.NodeEntry;
+import io.penstock.jetstream.cluster.rpc.NodeStatus;
+import io.penstock.jetstream.cluster.rpc.PeerRequest;
+import io.penstock.jetstream.cluster.rpc.PeerRpc;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The metadata leader's side of joining: admits new and restarted nodes. Owned by the control loop. */
+public final class JoinHandler {
+    private static final Logger LOG = LoggerFactory.getLogger(JoinHandler.class);
+
+    /** An incarnation that was heard within this time may still run, so no other takes its name. */
+    private static final long ALIVE_NANOS = 5_000_000_000L;
+
+    private final String self;
+    private final MetaMachine machine;
+    private final ClusterFormation formation;
+    private final PeerRpc rpc;
+    private final StatusExchange statuses;
+
+    /** Nodes for which a change is under way. */
+    private final Set<String> changing = new HashSet<>();
+
+    public JoinHandler(
+            String self, MetaMachine machine, ClusterFormation formation, PeerRpc rpc, StatusExchange statuses) {
+        this.self = self;
+        this.machine = machine;
+        this.formation = formation;
+        this.rpc = rpc;
+        this.statuses = statuses;
+    }
+
+    /** Answers the other nodes from now on. */
+    public void serve() {
+        rpc.onNotice(PeerRequest.Join.class, this::join);
+        rpc.onRequest(PeerRequest.Restarted.class, (peer, request, reply) -> reply.accept(restarted(peer, request)));
+    }
+
+    private PeerRequest.RestartedReply restarted(String name, PeerRequest.Restarted request) {
+        NodeEntry known = machine.state().node(name);
+        boolean same = machine.leading() && known != null && known.incarnation().equals(request.incarnation());
+        boolean draining = same && known.state() == NodeEntry.State.DRAINING;
+        if (draining && changing.add(name)) {
+            LOG.info("{} has started anew: it is given replicas again", name);
+            propose(name, new MetaRecord.NodeChanged(name, NodeEntry.State.MEMBER));
+        }
+        return new PeerRequest.RestartedReply(same && !draining);
+    }
+
+    private void join(String name, PeerRequest.Join request) {
+        if (!machine.started() || !machine.leading() || machine.state().origin() == 0) {
+            return;
+        }
+        String incarnation = request.incarnation();
+        NodeEntry known = machine.state().node(name);
+        boolean same = known != null && known.incarnation().equals(incarnation);
+        if (same && known.state() == NodeEntry.State.REMOVED) {
+            LOG.warn("{} was removed from the cluster and stays out: empty its store directory to bring it back", name);
+            rpc.tell(name, new PeerRequest.Removed(incarnation));
+            return;
+        }
+        boolean nothingToDo = same ? known.tags().equals(request.tags()) : known != null && isAlive(known);
+        if (nothingToDo || !changing.add(name)) {
+            return;
+        }
+        MetaRecord record = new MetaRecord.NodeJoined(name, incarnation, request.tags());
+        boolean founder = incarnation.equals(formation.founding().voters().get(name));
+        boolean replica =
+                machine.log().replicas().stream().anyMatch(r -> r.node().equals(name));
+        if (same || founder || !replica || name.equals(self)) {
+            propose(name, record);
+            return;
+        }
+        LOG.info("{} comes back without what it had: it learns before it votes", name);
+        var _ = machine.log().removeReplica(name).whenComplete((done, failure) -> {
+            if (failure == null) {
+                propose(name, record);
+            } else {
+                changing.remove(name);
+            }
+        });
+    }
+
+    private boolean isAlive(NodeEntry node) {
+        NodeStatus status = statuses.of(node.name());
+        return status != null
+                && status.incarnation().equals(node.incarnation())
+                && statuses.silence(node.name()) < ALIVE_NANOS;
+    }
+
+    private void propose(String name, MetaRecord record) {
+        machine.propose(List.of(record), MetaMachine.Outcome.always(() -> changing.remove(name)));
+    }
+}

@@ -1,0 +1,113 @@
+package io.penstock.jetstream.cluster.rpc;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.jetstream.cluster.meta.MetaStore;
+import io.penstock.jetstream.quota.QuotaKey;
+import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * A request from one node to another. Field names are the wire format, which nodes of earlier releases read too;
+ * {@link Verb} has the name and the link version of each.
+ *
+ * @param <R> the reply
+ */
+public sealed interface PeerRequest<R> {
+    /** A request whose reply says nothing. */
+    sealed interface Notice extends PeerRequest<Empty>
+            permits Found, Join, Removed, Lost, Cleared, Moved, Transfer, NodeStatus {}
+
+    /** The reply to a {@link Notice}. */
+    record Empty() {}
+
+    // --- forming and joining --------------------------------------------------------------------------------------
+
+    /** Asks a node who it is and whether it knows of a cluster. */
+    record Hello() implements PeerRequest<HelloReply> {}
+
+    /** @param founding null while the node knows of no cluster */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record HelloReply(String incarnation, List<String> linked, MetaStore.Founding founding) {}
+
+    /** The sender has formed the cluster. */
+    record Found(MetaStore.Founding founding) implements Notice {}
+
+    /** Asks the metadata leader to admit the sender, or to record its new tags. */
+    record Join(String incarnation, List<String> tags) implements Notice {}
+
+    /** This incarnation of the receiver was removed from the cluster. */
+    record Removed(String incarnation) implements Notice {}
+
+    /** The sender's process has started, which ends its evacuation. */
+    record Restarted(String incarnation) implements PeerRequest<RestartedReply> {}
+
+    /** @param known whether the metadata has the sender as an ordinary member */
+    record RestartedReply(boolean known) {}
+
+    // --- groups ---------------------------------------------------------------------------------------------------
+
+    /** The sender lost its replica of a group. */
+    record Lost(String group) implements Notice {}
+
+    /** A group has removed a node that lost its replica, and may add it again. */
+    record Cleared(String group, String node) implements Notice {}
+
+    /** Asks what the receiver knows of a group. */
+    record Member(String group) implements PeerRequest<MemberReply> {}
+
+    /**
+     * @param open whether the receiver has opened the group
+     * @param member whether the sender is one of its replicas; null unless the receiver leads it
+     */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record MemberReply(Boolean open, Boolean member) {}
+
+    /** Asks a group's leader to transfer leadership to a node. */
+    record Transfer(String group, String node) implements Notice {}
+
+    // --- streams --------------------------------------------------------------------------------------------------
+
+    /** A stream has arrived in the group it moves to. */
+    record Moved(String account, String stream, long generation, long version) implements Notice {}
+
+    /** Offers the metadata leader a stream that the sender had before it joined. */
+    record Adopt(String account, StreamConfig config) implements PeerRequest<AdoptReply> {}
+
+    /** Both fields are null when the receiver does not lead the metadata. */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    record AdoptReply(Boolean taken, String refused) {}
+
+    /** Asks for the info of those streams that the receiver leads; the reply has one field for each. */
+    record StreamInfos(String account, List<String> streams) implements PeerRequest<ObjectNode> {}
+
+    // --- usage ----------------------------------------------------------------------------------------------------
+
+    /** Asks for a fresh status, which covers all accounts. */
+    record Status() implements PeerRequest<NodeStatus> {}
+
+    /** Asks what one account uses in the groups that the receiver leads. */
+    record AccountUsage(String account) implements PeerRequest<AccountUsageReply> {}
+
+    /** @param groups usage by group and number of replicas; has every group that the receiver leads */
+    record AccountUsageReply(Map<String, Map<Integer, NodeStatus.Usage>> groups) {}
+
+    /** @param reclaim whether the receiver is to give up the quota that it has set aside */
+    record QuotaCount(String account, QuotaKey.Resource resource, int tier, boolean reclaim)
+            implements PeerRequest<QuotaCountReply> {}
+
+    /**
+     * @param led amounts of the streams led there, by generation
+     * @param followed amounts of the other streams there, by generation
+     * @param groups the groups led there
+     * @param metadata the last entry of the metadata log applied there
+     */
+    record QuotaCountReply(
+            Map<Long, Long> led,
+            Map<Long, Long> followed,
+            List<String> groups,
+            long metadata,
+            long held,
+            long unused) {}
+}

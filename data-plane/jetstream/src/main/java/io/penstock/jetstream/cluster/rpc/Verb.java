@@ -1,0 +1,97 @@
+package io.penstock.jetstream.cluster.rpc;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.protocol.jetstream.JetStreamJson;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+
+/** The wire name of each request, and the lowest link version whose nodes understand it. */
+enum Verb {
+    HELLO("hello", 1, PeerRequest.Hello.class, PeerRequest.HelloReply.class),
+    FOUND("found", 1, PeerRequest.Found.class, PeerRequest.Empty.class),
+    JOIN("join", 1, PeerRequest.Join.class, PeerRequest.Empty.class),
+    REMOVED("removed", 1, PeerRequest.Removed.class, PeerRequest.Empty.class),
+    RESTARTED("back", 1, PeerRequest.Restarted.class, PeerRequest.RestartedReply.class),
+    LOST("forgot", 1, PeerRequest.Lost.class, PeerRequest.Empty.class),
+    CLEARED("cleared", 1, PeerRequest.Cleared.class, PeerRequest.Empty.class),
+    MEMBER("member?", 1, PeerRequest.Member.class, PeerRequest.MemberReply.class),
+    TRANSFER("transfer", 1, PeerRequest.Transfer.class, PeerRequest.Empty.class),
+    MOVED("moved", 1, PeerRequest.Moved.class, PeerRequest.Empty.class),
+    ADOPT("adopt", 1, PeerRequest.Adopt.class, PeerRequest.AdoptReply.class),
+    STREAM_INFOS("infos", 1, PeerRequest.StreamInfos.class, ObjectNode.class),
+    STATUS_REPORT("status", 1, NodeStatus.class, PeerRequest.Empty.class),
+    STATUS("status?", 1, PeerRequest.Status.class, NodeStatus.class),
+    QUOTA_COUNT("quota", 1, PeerRequest.QuotaCount.class, PeerRequest.QuotaCountReply.class),
+    ACCOUNT_USAGE("usage?", 2, PeerRequest.AccountUsage.class, PeerRequest.AccountUsageReply.class);
+
+    private static final Map<Class<?>, Verb> BY_TYPE = new HashMap<>();
+    private static final Map<String, Verb> BY_NAME = new HashMap<>();
+
+    static {
+        for (Verb verb : values()) {
+            BY_TYPE.put(verb.request, verb);
+            BY_NAME.put(verb.wireName, verb);
+        }
+    }
+
+    private record Envelope(String ask) {}
+
+    private final String wireName;
+    private final int linkVersion;
+    private final Class<? extends PeerRequest<?>> request;
+    private final Class<?> reply;
+
+    <R> Verb(String wireName, int linkVersion, Class<? extends PeerRequest<R>> request, Class<R> reply) {
+        this.wireName = wireName;
+        this.linkVersion = linkVersion;
+        this.request = request;
+        this.reply = reply;
+    }
+
+    static Verb of(Class<?> request) {
+        return Objects.requireNonNull(BY_TYPE.get(request), request.getName());
+    }
+
+    String wireName() {
+        return wireName;
+    }
+
+    /**
+     * Why this request may not pass between this node and a peer, or null when it may.
+     *
+     * @param version of the link; 0 without one
+     */
+    String refusal(String peer, int version) {
+        return version == 0 || version >= linkVersion
+                ? null
+                : "request '%s' needs link version %d, and the link to %s has version %d"
+                        .formatted(wireName, linkVersion, peer, version);
+    }
+
+    static byte[] encode(PeerRequest<?> request) {
+        ObjectNode json = JetStreamJson.object().put("ask", of(request.getClass()).wireName);
+        json.setAll(JetStreamJson.tree(request));
+        return JetStreamJson.write(json);
+    }
+
+    /**
+     * Reads a request.
+     *
+     * @throws IllegalArgumentException when its verb is unknown
+     * @throws UncheckedIOException when it is malformed
+     */
+    static PeerRequest<?> decode(byte[] json) {
+        String name = JetStreamJson.readOwn(json, Envelope.class).ask();
+        Verb verb = BY_NAME.get(name);
+        if (verb == null) {
+            throw new IllegalArgumentException("nobody answers " + name);
+        }
+        return JetStreamJson.readOwn(json, verb.request);
+    }
+
+    @SuppressWarnings("unchecked") // The constructor ties each request's type to that of its reply.
+    static <R> R decodeReply(PeerRequest<R> request, byte[] json) {
+        return (R) JetStreamJson.readOwn(json, of(request.getClass()).reply);
+    }
+}

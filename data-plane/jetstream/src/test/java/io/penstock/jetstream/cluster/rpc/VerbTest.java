@@ -1,0 +1,132 @@
+package io.penstock.jetstream.cluster.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.jetstream.cluster.meta.MetaStore;
+import io.penstock.jetstream.quota.QuotaKey;
+import io.penstock.protocol.jetstream.JetStreamJson;
+import io.penstock.protocol.jetstream.StreamConfig;
+import java.nio.charset.StandardCharsets;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** The JSON of every request and reply, as nodes of the first release write and read it. */
+class VerbTest {
+    private static final MetaStore.Founding FOUNDING = new MetaStore.Founding(7, Map.of("n1", "i1", "n2", "i2"));
+    private static final String FOUNDING_JSON = "{'origin':7,'voters':{'n1':'i1','n2':'i2'}}";
+    private static final String STATUS_FIELDS = "'name':'n1','incarnation':'i1','free':1,'free_memory':2,'capacity':3,"
+            + "'memory_capacity':4,'ha_assets':5,'streams':6,'accounts':['A'],"
+            + "'groups':{'G':{'usage':{'A':{'3':{'memory':7,'storage':8,'consumers':9}}},'ha_consumers':10}},"
+            + "'led':[{'group':'G','led':11,'current':['n2'],'whole':true}],'leader':'n2'";
+    private static final Map<Integer, NodeStatus.Usage> USAGE = Map.of(3, new NodeStatus.Usage(7, 8, 9));
+
+    private final Set<Verb> pinned = EnumSet.noneOf(Verb.class);
+
+    private static NodeStatus status(int loops, String... memoryBound) {
+        return new NodeStatus(
+                "n1",
+                "i1",
+                1,
+                2,
+                3,
+                4,
+                5,
+                6,
+                List.of("A"),
+                Map.of("G", new NodeStatus.Contents(Map.of("A", USAGE), 10)),
+                List.of(new NodeStatus.Led("G", 11, List.of("n2"), true)),
+                "n2",
+                loops,
+                List.of(memoryBound));
+    }
+
+    private static byte[] json(String quoted) {
+        return quoted.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static String text(byte[] json) {
+        return new String(json, StandardCharsets.UTF_8).replace('"', '\'');
+    }
+
+    private void request(PeerRequest<?> request, String expected) {
+        assertThat(text(Verb.encode(request))).isEqualTo(expected);
+        assertThat(Verb.decode(json(expected))).isEqualTo(request);
+        pinned.add(Verb.of(request.getClass()));
+    }
+
+    private static <R> void reply(PeerRequest<R> request, R reply, String expected) {
+        assertThat(text(JetStreamJson.write(reply))).isEqualTo(expected);
+        assertThat(Verb.decodeReply(request, json(expected))).isEqualTo(reply);
+    }
+
+    @Test
+    void everyRequestKeepsItsJson() {
+        StreamConfig config = JetStreamJson.readOwn(json("{'name':'S','subjects':['s.>']}"), StreamConfig.class);
+        request(new PeerRequest.Hello(), "{'ask':'hello'}");
+        request(new PeerRequest.Found(FOUNDING), "{'ask':'found','founding':" + FOUNDING_JSON + "}");
+        request(new PeerRequest.Join("i1", List.of("az:a")), "{'ask':'join','incarnation':'i1','tags':['az:a']}");
+        request(new PeerRequest.Join("i1", List.of()), "{'ask':'join','incarnation':'i1','tags':[]}");
+        request(new PeerRequest.Removed("i1"), "{'ask':'removed','incarnation':'i1'}");
+        request(new PeerRequest.Restarted("i1"), "{'ask':'back','incarnation':'i1'}");
+        request(new PeerRequest.Lost("G"), "{'ask':'forgot','group':'G'}");
+        request(new PeerRequest.Cleared("G", "n2"), "{'ask':'cleared','group':'G','node':'n2'}");
+        request(new PeerRequest.Member("G"), "{'ask':'member?','group':'G'}");
+        request(new PeerRequest.Transfer("G", "n2"), "{'ask':'transfer','group':'G','node':'n2'}");
+        request(
+                new PeerRequest.Moved("A", "S", 1, 2),
+                "{'ask':'moved','account':'A','stream':'S','generation':1,'version':2}");
+        request(
+                new PeerRequest.Adopt("A", config),
+                "{'ask':'adopt','account':'A','config':" + text(JetStreamJson.write(config)) + "}");
+        request(new PeerRequest.StreamInfos("A", List.of("S")), "{'ask':'infos','account':'A','streams':['S']}");
+        request(status(0), "{'ask':'status'," + STATUS_FIELDS + "}");
+        request(status(4, "A"), "{'ask':'status'," + STATUS_FIELDS + ",'loops':4,'memory_bound':['A']}");
+        request(new PeerRequest.Status(), "{'ask':'status?'}");
+        request(
+                new PeerRequest.QuotaCount("A", QuotaKey.Resource.STORAGE, 3, true),
+                "{'ask':'quota','account':'A','resource':'STORAGE','tier':3,'reclaim':true}");
+        request(new PeerRequest.AccountUsage("A"), "{'ask':'usage?','account':'A'}");
+        assertThat(pinned).containsExactlyInAnyOrder(Verb.values());
+    }
+
+    @Test
+    void everyReplyKeepsItsJson() {
+        reply(new PeerRequest.Lost("G"), new PeerRequest.Empty(), "{}");
+        PeerRequest.Hello hello = new PeerRequest.Hello();
+        reply(hello, new PeerRequest.HelloReply("i1", List.of(), null), "{'incarnation':'i1','linked':[]}");
+        reply(
+                hello,
+                new PeerRequest.HelloReply("i1", List.of("n2"), FOUNDING),
+                "{'incarnation':'i1','linked':['n2'],'founding':" + FOUNDING_JSON + "}");
+        reply(new PeerRequest.Restarted("i1"), new PeerRequest.RestartedReply(false), "{'known':false}");
+        PeerRequest.Member member = new PeerRequest.Member("G");
+        reply(member, new PeerRequest.MemberReply(false, null), "{'open':false}");
+        reply(member, new PeerRequest.MemberReply(true, false), "{'open':true,'member':false}");
+        PeerRequest.Adopt adopt = new PeerRequest.Adopt("A", null);
+        reply(adopt, new PeerRequest.AdoptReply(null, null), "{}");
+        reply(adopt, new PeerRequest.AdoptReply(true, null), "{'taken':true}");
+        reply(adopt, new PeerRequest.AdoptReply(null, "why"), "{'refused':'why'}");
+        ObjectNode infos = JetStreamJson.object();
+        infos.putObject("S").put("created", "then");
+        reply(new PeerRequest.StreamInfos("A", List.of("S")), infos, "{'S':{'created':'then'}}");
+        reply(new PeerRequest.Status(), status(0), "{" + STATUS_FIELDS + "}");
+        reply(
+                new PeerRequest.QuotaCount("A", QuotaKey.Resource.MEMORY, 0, false),
+                new PeerRequest.QuotaCountReply(Map.of(1L << 60, 1L), Map.of(), List.of("G"), 2, 3, 4),
+                "{'led':{'1152921504606846976':1},'followed':{},'groups':['G'],'metadata':2,'held':3,'unused':4}");
+        reply(
+                new PeerRequest.AccountUsage("A"),
+                new PeerRequest.AccountUsageReply(Map.of("G", USAGE, "H", Map.of())),
+                "{'groups':{'G':{'3':{'memory':7,'storage':8,'consumers':9}},'H':{}}}");
+    }
+
+    @Test
+    void ignoresFieldsOfALaterRelease() {
+        assertThat(Verb.decode(json("{'ask':'forgot','later':[1],'group':'G'}")))
+                .isEqualTo(new PeerRequest.Lost("G"));
+    }
+}
