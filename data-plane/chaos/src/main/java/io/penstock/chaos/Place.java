@@ -1,5 +1,6 @@
 package io.penstock.chaos;
 
+import io.penstock.testkit.StrictBroker;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +14,8 @@ final class Place {
     @Option(
             names = "--jetstream",
             defaultValue = "",
-            description = "More of the jetstream block, for instance \"sync_interval: always\".")
+            description =
+                    "More of the jetstream block, for instance \"sync_interval: always\". Our server gets loops: 3 unless this sets it.")
     private String jetStream;
 
     @Option(names = "--work", description = "Folder of disks and logs. Default: a new one in the temporary folder.")
@@ -23,8 +25,12 @@ final class Place {
         return server.toAbsolutePath();
     }
 
+    /** What was given, and three loops for our server unless it says otherwise. */
     String jetStream() {
-        return jetStream;
+        if (jetStream.contains("loops") || !StrictBroker.isOurs(server)) {
+            return jetStream;
+        }
+        return jetStream.isBlank() ? StrictBroker.LOOPS : jetStream + ", " + StrictBroker.LOOPS;
     }
 
     /** A new folder for one run. */

@@ -8,6 +8,7 @@ import io.penstock.chaos.host.Client;
 import io.penstock.chaos.workload.Operations;
 import io.penstock.chaos.workload.ServiceWorkload;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
@@ -40,11 +41,31 @@ final class RollingCommand implements Callable<Integer> {
             description = "Ends nodes by lame duck mode (SIGUSR2), which takes 30 s each, instead of SIGTERM.")
     private boolean lameDuck;
 
+    @Option(
+            names = "--previous",
+            paramLabel = "PATH",
+            description =
+                    "The nats-server of an earlier build. The cluster starts on it, without what --jetstream adds, and the first round upgrades node by node.")
+    private Path previous;
+
+    @Option(
+            names = "--mixed-seconds",
+            defaultValue = "10",
+            description = "With --previous: seconds of load after each upgraded node. Default: 10.")
+    private int mixedSeconds;
+
     @Override
     public Integer call() throws Exception {
+        if (previous != null && !(Files.isRegularFile(previous) && Files.isExecutable(previous))) {
+            System.err.println("--previous must be a nats-server executable, and " + previous + " is none");
+            return 2;
+        }
         Path folder = place.folder("rolling");
         Violations violations = new Violations();
         try (ChaosCluster cluster = new ChaosCluster(3, folder, place.server(), place.jetStream())) {
+            if (previous != null) {
+                cluster.nodes().forEach(node -> node.install(previous.toAbsolutePath(), ""));
+            }
             cluster.start();
             if (cluster.awaitHealthy(START) == null) {
                 throw new IOException("the cluster is not healthy after 60 s; the logs are in " + folder);
@@ -56,7 +77,11 @@ final class RollingCommand implements Callable<Integer> {
                 ChaosRun.sleep(QUIET);
                 for (int round = 1; round <= rounds; round++) {
                     for (ChaosNode node : cluster.nodes()) {
+                        node.install(place.server(), place.jetStream());
                         restart(cluster, node, watcher, workload, violations);
+                        if (previous != null && round == 1) {
+                            ChaosRun.sleep(Duration.ofSeconds(mixedSeconds));
+                        }
                     }
                 }
                 ChaosRun.sleep(QUIET);

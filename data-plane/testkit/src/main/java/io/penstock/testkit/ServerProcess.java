@@ -45,7 +45,7 @@ public final class ServerProcess implements AutoCloseable {
     }
 
     /**
-     * Starts a server and waits until it listens.
+     * Starts a server and waits until it listens. Ours runs as a {@link StrictBroker}, unless the configuration sets loops.
      *
      * @param folder for configuration, log and store; {@code @STORE@} and {@code @DIR@} in the configuration become its
      *     store folder and the folder itself
@@ -55,11 +55,13 @@ public final class ServerProcess implements AutoCloseable {
             Files.createDirectories(folder);
             int port = freePort();
             Path file = folder.resolve("server.conf");
+            boolean addLoops = StrictBroker.isOurs(executable) && !configuration.contains("loops");
+            String text =
+                    addLoops ? configuration.replace("store_dir:", StrictBroker.LOOPS + ", store_dir:") : configuration;
             Files.writeString(
                     file,
                     "listen: \"127.0.0.1:" + port + "\"\n"
-                            + configuration
-                                    .replace("@STORE@", folder.resolve("store").toString())
+                            + text.replace("@STORE@", folder.resolve("store").toString())
                                     .replace("@DIR@", folder.toString()));
             ServerProcess server = new ServerProcess(executable, folder, file, port);
             server.start();
@@ -73,11 +75,12 @@ public final class ServerProcess implements AutoCloseable {
     public void start() {
         List<String> command = new ArrayList<>(List.of(executable.toString(), "-c", configuration.toString()));
         try {
-            process = new ProcessBuilder(command)
+            ProcessBuilder builder = new ProcessBuilder(command)
                     .directory(folder.toFile())
                     .redirectErrorStream(true)
-                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
-                    .start();
+                    .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
+            StrictBroker.enableAssertions(builder.environment());
+            process = builder.start();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -156,6 +159,11 @@ public final class ServerProcess implements AutoCloseable {
     public void close() {
         if (process.isAlive()) {
             kill();
+        }
+        List<String> failed = StrictBroker.failedAssertions(log());
+        if (!failed.isEmpty()) {
+            throw new AssertionError(
+                    "an assertion failed in the server, " + failed.getFirst() + "; its log:\n" + logText());
         }
     }
 

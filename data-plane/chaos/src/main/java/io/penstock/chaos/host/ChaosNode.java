@@ -1,5 +1,6 @@
 package io.penstock.chaos.host;
 
+import io.penstock.testkit.StrictBroker;
 import io.penstock.testkit.faults.PowerLossDisk;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -23,28 +24,35 @@ public final class ChaosNode implements AutoCloseable {
 
     private final int number;
     private final Path folder;
-    private final Path executable;
+    private final int nodes;
     private final Network network;
     private final PowerLossDisk disk;
     private final WallClock clock;
     private final NodeProcess process;
+    private Path executable;
 
     ChaosNode(int number, int nodes, Path folder, Path executable, Network network, String extra) {
         this.number = number;
         this.process = new NodeProcess(name());
         this.folder = folder;
-        this.executable = executable;
+        this.nodes = nodes;
         this.network = network;
         this.disk = new PowerLossDisk(folder);
         this.clock = new WallClock(folder);
+        install(executable, extra);
+    }
+
+    /** Sets the program and the rest of the jetstream block for the next start. */
+    public void install(Path program, String extra) {
+        executable = program;
         try {
-            Files.writeString(folder.resolve("node.conf"), configuration(nodes, extra));
+            Files.writeString(folder.resolve("node.conf"), configuration(extra));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    private String configuration(int nodes, String extra) {
+    private String configuration(String extra) {
         List<String> routes = new ArrayList<>();
         for (int node = 1; node <= nodes; node++) {
             routes.add("\"nats-route://chaos:chaos@" + network.address(node) + ":6222\"");
@@ -132,6 +140,7 @@ public final class ChaosNode implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
         builder.environment().putAll(clock.environment());
+        StrictBroker.enableAssertions(builder.environment());
         process.start(builder);
     }
 

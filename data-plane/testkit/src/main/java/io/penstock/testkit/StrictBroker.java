@@ -1,0 +1,45 @@
+package io.penstock.testkit;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** How tests run our broker: with several loops on any machine, and with assertions that fail the test. */
+public final class StrictBroker {
+    /** For the jetstream block. */
+    public static final String LOOPS = "loops: 3";
+
+    private StrictBroker() {}
+
+    /** Whether this is our launcher, of any release, and not nats-server. */
+    public static boolean isOurs(Path executable) {
+        try {
+            return Files.exists(executable.toRealPath().resolveSibling("train-caches"));
+        } catch (IOException e) {
+            throw new UncheckedIOException("no server at " + executable, e);
+        }
+    }
+
+    /** Turns our assertions on in the environment of a process; nats-server ignores the variable. */
+    public static void enableAssertions(Map<String, String> environment) {
+        environment.merge("PENSTOCK_JAVA_OPTS", "-ea:io.penstock...", (given, ours) -> ours + " " + given);
+    }
+
+    /** The lines of a log that report a failed assertion. A loop logs one and goes on, so nothing else may show it. */
+    public static List<String> failedAssertions(Path log) {
+        if (!Files.exists(log)) {
+            return List.of();
+        }
+        try (Stream<String> lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
+            return lines.filter(line -> line.contains("java.lang.AssertionError"))
+                    .toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}
