@@ -60,9 +60,9 @@ final class Tenant implements AutoCloseable {
         return "nats://" + user + ":" + user + "@127.0.0.1:" + node.port();
     }
 
-    /** The configuration of a file stream on the subjects {@code <name>.>}. */
+    /** The configuration of a file stream on the subjects {@code <name>.>}. Without a limit of its own it would take 1,000 consumers. */
     ObjectNode stream(String name) {
-        return Api.stream(name, name + ".>").put("num_replicas", replicas);
+        return Api.stream(name, name + ".>").put("num_replicas", replicas).put("max_consumers", 10_000_000);
     }
 
     void create(ObjectNode stream) throws IOException, InterruptedException {
