@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -181,7 +182,7 @@ final class ApiConnection implements AutoCloseable {
         } catch (IOException e) {
             lost = true;
             pongs.add(false);
-            for (Long id : waiting.keySet()) {
+            for (Long id : List.copyOf(waiting.keySet())) {
                 Answer answer = waiting.remove(id);
                 if (answer != null) {
                     answer.answered(0, null);
