@@ -140,7 +140,7 @@ final class Disturbances {
                 .rate();
         return String.format(
                 "%,d MiB read at %,.0f MiB/s",
-                (long) coldMessages() * COLD_MESSAGE_BYTES >> 20, rate * COLD_MESSAGE_BYTES / (1 << 20));
+                ((long) coldMessages() * COLD_MESSAGE_BYTES) >> 20, rate * COLD_MESSAGE_BYTES / (1 << 20));
     }
 
     private String apiFlood() throws InterruptedException {

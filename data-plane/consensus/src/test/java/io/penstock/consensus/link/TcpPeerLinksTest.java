@@ -433,7 +433,7 @@ class TcpPeerLinksTest {
         try (Socket old = new Socket(InetAddress.getLoopbackAddress(), a.port())) {
             ByteBuffer last = greetWithoutRange(old);
             assertThat(last.get(0)).as("GOODBYE").isEqualTo((byte) 4);
-            assertThat(new String(last.array(), StandardCharsets.UTF_8))
+            assertThat(StandardCharsets.UTF_8.decode(last).toString())
                     .contains("supports version 1", "versions 2 to 4");
         }
     }
