@@ -147,7 +147,7 @@ final class MemoryBlock extends Block {
 
     @Override
     public long sizeAt(int ordinal) {
-        return offsets[ordinal + 1] - offsets[ordinal];
+        return (long) offsets[ordinal + 1] - offsets[ordinal];
     }
 
     @Override
