@@ -1,0 +1,102 @@
+package io.penstock.jetstream;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import io.penstock.consensus.GroupLoop;
+import java.time.Clock;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+
+class ArchitectureTest {
+    private static final String ROOT = "io.penstock.jetstream";
+    private static final int MOST_FILES = 32;
+    private static final JavaClasses CLASSES = new ClassFileImporter()
+            .importUrl(JetStream.class.getProtectionDomain().getCodeSource().getLocation());
+
+    /** Top first. A package may use those behind it. */
+    private static final List<String> LAYERS = List.of(
+            "",
+            ".node",
+            ".cluster",
+            ".api.cluster",
+            ".cluster.placement",
+            ".cluster.membership",
+            ".cluster.hosting",
+            ".cluster.rpc",
+            ".cluster.meta",
+            ".api",
+            ".api.catalog",
+            ".api.stream",
+            ".api.consumer",
+            ".api.request",
+            ".host",
+            ".backup",
+            ".move",
+            ".repair",
+            ".stream",
+            ".consumer",
+            ".account",
+            ".group",
+            ".quota",
+            ".loop",
+            ".assignment",
+            ".config",
+            ".state");
+
+    /** A package that is not listed belongs to the layer of its parent. */
+    private static int layer(JavaClass type) {
+        String name = type.getPackageName().substring(ROOT.length());
+        while (!LAYERS.contains(name) && name.lastIndexOf('.') > 0) {
+            name = name.substring(0, name.lastIndexOf('.'));
+        }
+        assertThat(LAYERS).as("layers").contains(name);
+        return LAYERS.indexOf(name);
+    }
+
+    @Test
+    void packagesHaveNoCycle() {
+        slices().matching("io.penstock.(**)").should().beFreeOfCycles().check(CLASSES);
+    }
+
+    @Test
+    void packagesUseOnlyThoseBelowThem() {
+        assertThat(CLASSES.stream()
+                        .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                        .filter(use -> use.getTargetClass().getPackageName().startsWith(ROOT))
+                        .filter(use -> layer(use.getTargetClass()) < layer(use.getOriginClass())))
+                .isEmpty();
+    }
+
+    @Test
+    void stateAndConfigurationKnowNoLoopClockOrRandomNumbers() {
+        noClasses()
+                .that()
+                .resideInAnyPackage(ROOT + ".state..", ROOT + ".config")
+                .should()
+                .dependOnClassesThat()
+                .belongToAnyOf(GroupLoop.class, Clock.class, Random.class, Thread.class)
+                .orShould()
+                .callMethod(System.class, "nanoTime")
+                .orShould()
+                .callMethod(System.class, "currentTimeMillis")
+                .check(CLASSES);
+    }
+
+    @Test
+    void packagesStaySmall() {
+        Map<String, Long> files = CLASSES.stream()
+                .filter(JavaClass::isTopLevelClass)
+                .collect(Collectors.groupingBy(JavaClass::getPackageName, Collectors.counting()));
+        assertThat(files)
+                .isNotEmpty()
+                .allSatisfy((name, count) -> assertThat(count).as(name).isLessThanOrEqualTo(MOST_FILES));
+    }
+}
