@@ -4,25 +4,16 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.MessageToByteEncoder;
 import io.netty.handler.codec.compression.Snappy;
+import io.penstock.protocol.binary.S2Frames;
 import java.nio.ByteBuffer;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 
 /**
- * Compresses what goes over one route into Snappy frames, which are part of what S2 readers understand. The level may differ
+ * Compresses what goes over one route into Snappy frames ({@link S2Frames}), which are part of what S2 readers understand. The level may differ
  * from one write to the next; the reader need not know. On the route's loop.
- *
- * <pre>
- *   stream = ff 06 00 00 "sNaPpY" chunk…
- *   chunk  = 00 (compressed) or 01 (plain), length in three bytes, masked CRC32C of the original, bytes
- * </pre>
  */
 public final class FrameEncoder extends MessageToByteEncoder<ByteBuf> {
-    private static final byte[] STREAM_START = {(byte) 0xff, 6, 0, 0, 's', 'N', 'a', 'P', 'p', 'Y'};
-    private static final int COMPRESSED = 0;
-    private static final int PLAIN = 1;
-    private static final int CHECKSUM_BYTES = 4;
-
     /** Fewer bytes hold no repetition that is worth a search. */
     private static final int SMALLEST_BYTES = 18;
 
@@ -47,7 +38,7 @@ public final class FrameEncoder extends MessageToByteEncoder<ByteBuf> {
     protected void encode(ChannelHandlerContext context, ByteBuf in, ByteBuf out) {
         if (!started) {
             started = true;
-            out.writeBytes(STREAM_START);
+            out.writeBytes(S2Frames.streamStart());
         }
         CompressionMode now = level.get();
         while (in.isReadable()) {
@@ -58,16 +49,18 @@ public final class FrameEncoder extends MessageToByteEncoder<ByteBuf> {
     private void chunk(ByteBuf original, CompressionMode mode, ByteBuf out) {
         int length = original.readableBytes();
         int head = out.writerIndex();
-        out.writeByte(COMPRESSED).writeMediumLE(0).writeIntLE(masked(original));
+        int crc = crcOf(original);
+        out.writeZero(S2Frames.CHUNK_HEADER_BYTES);
         int body = out.writerIndex();
         boolean tried = mode != CompressionMode.UNCOMPRESSED && length >= SMALLEST_BYTES;
         if (tried) {
             compress(original, length, mode, out);
         }
-        if (!tried || out.writerIndex() - body >= length) {
-            out.setByte(head, PLAIN).writerIndex(body).writeBytes(original, 0, length);
+        boolean compressed = tried && out.writerIndex() - body < length;
+        if (!compressed) {
+            out.writerIndex(body).writeBytes(original, 0, length);
         }
-        out.setMediumLE(head + 1, CHECKSUM_BYTES + out.writerIndex() - body);
+        out.setLongLE(head, S2Frames.chunkHeader(compressed, out.writerIndex() - body, crc));
     }
 
     private void compress(ByteBuf original, int length, CompressionMode mode, ByteBuf out) {
@@ -81,11 +74,11 @@ public final class FrameEncoder extends MessageToByteEncoder<ByteBuf> {
         searching.encode(original, length, mode == CompressionMode.BEST ? BEST_TRIES : BETTER_TRIES, out);
     }
 
-    private int masked(ByteBuf original) {
+    private int crcOf(ByteBuf original) {
         checksum.reset();
         for (ByteBuffer part : original.nioBuffers()) {
             checksum.update(part);
         }
-        return Integer.rotateRight((int) checksum.getValue(), 15) + 0xa282ead8;
+        return (int) checksum.getValue();
     }
 }

@@ -1,5 +1,7 @@
 package io.penstock.jetstream.backup;
 
+import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.binary.S2Frames;
 import io.penstock.storage.compress.S2Encoder;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -8,11 +10,11 @@ import java.util.zip.CRC32C;
 /** Writes a stream in Snappy's framing format, which S2 readers read too. */
 final class FrameOutput extends BlockOutput {
     private static final int BLOCK = 1 << 16;
-    private static final byte[] START = {(byte) 0xff, 6, 0, 0, 's', 'N', 'a', 'P', 'p', 'Y'};
 
     private final OutputStream out;
     private final S2Encoder encoder = new S2Encoder();
     private final CRC32C crc = new CRC32C();
+    private final ByteWriter header = new ByteWriter(S2Frames.CHUNK_HEADER_BYTES);
     private boolean started;
 
     FrameOutput(OutputStream out) {
@@ -20,14 +22,10 @@ final class FrameOutput extends BlockOutput {
         this.out = out;
     }
 
-    static int mask(int crc) {
-        return ((crc >>> 15) | (crc << 17)) + 0xa282ead8;
-    }
-
     private void start() throws IOException {
         if (!started) {
             started = true;
-            out.write(START);
+            out.write(S2Frames.streamStart());
         }
     }
 
@@ -36,20 +34,11 @@ final class FrameOutput extends BlockOutput {
         start();
         crc.reset();
         crc.update(block, 0, length);
-        int checksum = mask((int) crc.getValue());
         int packed = encoder.encode(block, 0, length);
         boolean smaller = packed < length;
-        int size = 4 + (smaller ? packed : length);
-        out.write(new byte[] {
-            (byte) (smaller ? 0 : 1),
-            (byte) size,
-            (byte) (size >>> 8),
-            (byte) (size >>> 16),
-            (byte) checksum,
-            (byte) (checksum >>> 8),
-            (byte) (checksum >>> 16),
-            (byte) (checksum >>> 24)
-        });
+        header.clear();
+        header.int64(S2Frames.chunkHeader(smaller, smaller ? packed : length, (int) crc.getValue()));
+        out.write(header.array(), 0, header.length());
         if (smaller) {
             out.write(encoder.bytes(), 0, packed);
         } else {

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.backup;
 
+import io.penstock.protocol.binary.S2Frames;
 import io.penstock.storage.compress.S2Block;
 import io.penstock.storage.compress.S2Exception;
 import java.io.IOException;
@@ -125,7 +126,7 @@ final class S2Input extends InputStream {
     private int masked(byte[] content) {
         crc.reset();
         crc.update(content, 0, content.length);
-        return FrameOutput.mask((int) crc.getValue());
+        return S2Frames.mask((int) crc.getValue());
     }
 
     @Override
