@@ -38,8 +38,9 @@ public final class Training {
     }
 
     public static void main(String[] arguments) throws InterruptedException {
-        Runtime.getRuntime().addShutdownHook(new Thread(
-                () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(
+                        () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
         try {
             train(arguments);
         } catch (IOException e) {
@@ -108,11 +109,12 @@ public final class Training {
     }
 
     private Process start(String name, int port, String more, String jvmOptions) throws IOException {
-        Path configuration = Files.writeString(work.resolve(name + ".conf"), """
+        Path configuration = Files.writeString(
+                work.resolve(name + ".conf"), """
                 listen: "127.0.0.1:%d"
                 server_name: %s
                 ports_file_dir: "%s"
-                jetstream { store_dir: "%s", max_mem: 64MB, max_file: 64MB }
+                jetstream { store_dir: "%s" }
                 accounts {
                     A { users: [ {user: a, password: a} ], jetstream: enabled }
                     $SYS { users: [ {user: s, password: s} ] }
@@ -159,7 +161,8 @@ public final class Training {
     }
 
     private static void get(int port, String page) throws IOException {
-        try (InputStream in = URI.create("http://127.0.0.1:" + port + page).toURL().openStream()) {
+        try (InputStream in =
+                URI.create("http://127.0.0.1:" + port + page).toURL().openStream()) {
             in.readAllBytes();
         }
     }

@@ -83,7 +83,7 @@ public record RateLimits(long messages, long bytes, long apiCalls, long connects
 
     /** Whether no rate is limited. */
     public boolean unlimited() {
-        return equals(NONE);
+        return messages == UNLIMITED && bytes == UNLIMITED && apiCalls == UNLIMITED && connects == UNLIMITED;
     }
 
     private long[] rates() {

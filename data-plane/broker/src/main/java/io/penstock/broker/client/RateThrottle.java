@@ -56,16 +56,17 @@ final class RateThrottle {
         }
         account = to;
         long now = System.nanoTime();
-        switch (to.rateLimiter().connect(connection.identity().user(), ofUser, now)) {
-            case ConnectDecision.Admitted _ -> {}
-            case ConnectDecision.Delayed delayed -> waitFor(delayed.nanos(), delayed.cause(), now);
-            case ConnectDecision.Refused refused -> {
-                if (to.rateLimiter().isAdvisoryDue(refused.cause().rate(), now)) {
-                    connection.context.clients().rateLimited(to, connection, refused.cause());
-                }
-                connection.close(ClosedReason.CONNECT_RATE_EXCEEDED, refused.error());
-                return false;
+        ConnectDecision decision =
+                to.rateLimiter().connect(connection.identity().user(), ofUser, now);
+        // Not a switch on the type, which would generate a class at the node's first connect.
+        if (decision instanceof ConnectDecision.Delayed delayed) {
+            waitFor(delayed.nanos(), delayed.cause(), now);
+        } else if (decision instanceof ConnectDecision.Refused refused) {
+            if (to.rateLimiter().isAdvisoryDue(refused.cause().rate(), now)) {
+                connection.context.clients().rateLimited(to, connection, refused.cause());
             }
+            connection.close(ClosedReason.CONNECT_RATE_EXCEEDED, refused.error());
+            return false;
         }
         return true;
     }

@@ -25,8 +25,10 @@ public final class AccountRateLimiter {
 
     /** Puts limits into force; connections find that their limiter {@link #isCurrent is no longer current}. */
     public synchronized void update(RateLimits limits, long now) {
-        if (!limits.equals(buckets.limits())) {
-            buckets = limits.unlimited() ? Buckets.NONE : new Buckets(RateLimit.Scope.ACCOUNT, limits, now);
+        if (limits.unlimited()) {
+            buckets = Buckets.NONE;
+        } else if (!limits.equals(buckets.limits())) {
+            buckets = new Buckets(RateLimit.Scope.ACCOUNT, limits, now);
         }
     }
 
