@@ -552,7 +552,8 @@ final class Node implements Source {
 
     @Override
     public JetStreamSource jetStream() {
-        return jetStream;
+        JetStreamPart part = jetStream;
+        return part == null ? null : part.monitor();
     }
 
     @Override
