@@ -149,7 +149,10 @@ final class RecordApplier {
         for (long i = 0; i < count; i++) {
             patterns.add(in.latin());
         }
-        return new ApplyResult.Count(stream.purge(SubjectFilter.of(patterns), in.varint(), in.varint()));
+        long below = in.varint();
+        long keep = in.varint();
+        long from = in.hasMore() ? in.varint() : 0;
+        return new ApplyResult.Count(stream.purge(SubjectFilter.of(patterns), below, keep, from));
     }
 
     private static ApplyResult putConsumer(StreamConsumers consumers, long now, ByteReader in) {

@@ -148,6 +148,11 @@ public final class StreamMachine implements Checkpointed {
         return messages.purge(filter, belowSequence, keep);
     }
 
+    /** The same when nothing below {@code from} matches; with {@code from} above 0, {@code keep} must be 0. */
+    public long purge(SubjectFilter filter, long belowSequence, long keep, long from) {
+        return from == 0 ? purge(filter, belowSequence, keep) : messages.purgeRange(filter, from, belowSequence - 1);
+    }
+
     /** Removes what has come to its end by {@code now}. */
     public void expire(long now) {
         MessageExpiry.expire(messages, now, false);

@@ -152,6 +152,16 @@ final class StreamMessages {
         }
     }
 
+    /** Removes the matches in a range, both ends included; answers how many. */
+    long purgeRange(SubjectFilter filter, long from, long to) {
+        searches.beforePurge(filter);
+        long purged = store.purgeRange(filter, from, to);
+        if (purged > 0) {
+            events.purged();
+        }
+        return purged;
+    }
+
     /** Removes the messages that match and came before a roll-up message. */
     void rollUp(SubjectFilter filter, long sequence) {
         searches.beforePurge(filter);

@@ -6,6 +6,10 @@ import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.ExpiryCheck;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.protocol.SubjectFilter;
+import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.storage.StorageException;
+import io.penstock.storage.StreamStore;
 
 /** Lets the messages of a stream that is at work here expire when their time has come. Owned by the loop. */
 final class ExpiryTimer {
@@ -17,10 +21,14 @@ final class ExpiryTimer {
     /** How long expiry waits when it would read a damaged message. */
     private static final long DAMAGE_PAUSE = 5_000_000_000L;
 
+    /** The least backlog that is purged from a stream with consumers. */
+    private static final int BACKLOG_WITH_CONSUMERS = 10_000;
+
     private final ExpiryCheck check;
     private final GroupContext engine;
     private final StreamMachine machine;
     private boolean running;
+    private boolean purging;
     private GroupLoop.Timer timer;
     private long timerAt = Long.MAX_VALUE;
 
@@ -79,8 +87,42 @@ final class ExpiryTimer {
         timerAt = Long.MAX_VALUE;
     }
 
+    /**
+     * The end of the next slice of a backlog of messages past their age; 0 when a tick should remove them. A tick reads
+     * up to 10,000 messages in one turn, and every release must stop at the same one. A purge reads none and ends where
+     * its record says, but it leaves no markers and makes consumers count their pending messages again.
+     */
+    private long backlogSliceEnd() {
+        StreamConfig config = machine.config();
+        if (config.maxAge() <= 0 || config.allowMsgTtl() || config.subjectDeleteMarkerTtl() > 0) {
+            return 0;
+        }
+        try {
+            StreamStore store = machine.store();
+            int slice = PurgeRecord.slice(store);
+            long firstAlive = store.sequenceAt(engine.loop().now() - config.maxAge());
+            int least = purging || machine.consumers().isEmpty() ? slice : BACKLOG_WITH_CONSUMERS;
+            return store.sliceEnd(1, least) + 1 < firstAlive ? store.sliceEnd(1, slice) : 0;
+        } catch (StorageException e) {
+            // The tick deals with the damage.
+            return 0;
+        }
+    }
+
+    private void purged(ApplyResult result) {
+        if (running && !(result instanceof ApplyResult.Refused)) {
+            cancel();
+            timer = engine.loop().schedule(0, this::expire);
+            timerAt = 0;
+        }
+    }
+
     private void expire() {
-        if (machine.isVolatile()) {
+        long sliceEnd = backlogSliceEnd();
+        purging = sliceEnd > 0;
+        if (purging) {
+            new PurgeRecord(SubjectFilter.ALL, sliceEnd + 1, 0, 0).propose(engine, machine, this::purged);
+        } else if (machine.isVolatile()) {
             machine.expire(engine.loop().now());
             expired();
         } else if (engine.replicated() && !check.passes(engine.loop().now())) {

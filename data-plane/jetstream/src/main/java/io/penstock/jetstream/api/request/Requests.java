@@ -18,7 +18,11 @@ public final class Requests {
     public record StreamInfoRequest(
             @JsonProperty("offset") int offset,
             @JsonProperty("deleted_details") boolean deletedDetails,
-            @JsonProperty("subjects_filter") String subjectsFilter) {}
+            @JsonProperty("subjects_filter") String subjectsFilter) {
+        public boolean wantsSubjects() {
+            return subjectsFilter != null && !subjectsFilter.isEmpty();
+        }
+    }
 
     public record Purge(
             @JsonProperty("seq") long seq,

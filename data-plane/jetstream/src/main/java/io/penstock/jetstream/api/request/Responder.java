@@ -27,6 +27,16 @@ public final class Responder {
         send(call, null, answer(type, null, fields));
     }
 
+    /** The bytes of a successful answer. Any thread. */
+    public static byte[] encode(String type, ObjectNode fields) {
+        return answer(type, null, fields);
+    }
+
+    /** Sends what {@link #encode} gave. */
+    public static void encoded(ApiCall call, byte[] answer) {
+        send(call, null, answer);
+    }
+
     public static void success(ApiCall call, String type) {
         ok(call, type, JetStreamJson.object().put("success", true));
     }

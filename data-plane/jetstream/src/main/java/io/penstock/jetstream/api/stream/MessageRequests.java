@@ -11,7 +11,6 @@ import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.stream.StreamLeader;
-import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
@@ -23,7 +22,6 @@ import io.penstock.protocol.jetstream.MessageGetRequest;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamState;
-import io.penstock.storage.StreamStore;
 
 /** Requests for single stored messages. */
 public final class MessageRequests {
@@ -41,8 +39,15 @@ public final class MessageRequests {
         if (request.batch() > 0 || request.maxBytes() > 0 || !isOne(request)) {
             throw JsError.BAD_REQUEST.raise();
         }
-        StreamLeader stream = Calls.stream(call, name);
-        StoredMessage message = find(stream.machine().store(), request);
+        SlicedRequest.start(call, Calls.stream(call, name), new MessageSearch(request) {
+            @Override
+            void answer(StoredMessage message) {
+                found(call, request, message);
+            }
+        });
+    }
+
+    private static void found(ApiCall call, MessageGetRequest request, StoredMessage message) {
         if (message == null) {
             throw JsError.NO_MESSAGE_FOUND.raise();
         }
@@ -73,19 +78,6 @@ public final class MessageRequests {
             return false;
         }
         return next || sequence || time;
-    }
-
-    /** The message a request names, or null. */
-    static StoredMessage find(StreamStore store, MessageGetRequest r) {
-        if (!r.lastBySubj().isEmpty()) {
-            long sequence = store.lastSequence(SubjectFilter.of(Subjects.fromUtf8(r.lastBySubj())), Long.MAX_VALUE);
-            return sequence == 0 ? null : store.load(sequence);
-        }
-        long from = r.startTime() == null ? Math.max(1, r.seq()) : store.sequenceAt(GoTime.nanos(r.startTime()));
-        if (!r.nextBySubj().isEmpty()) {
-            return store.next(SubjectFilter.of(Subjects.fromUtf8(r.nextBySubj())), from);
-        }
-        return r.startTime() == null ? store.load(from) : store.next(SubjectFilter.ALL, from);
     }
 
     public void delete(ApiCall call, String name) throws InvalidJsonException {
