@@ -1,9 +1,13 @@
 package io.penstock.jetstream;
 
 import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.internal.InternalClient.InternalHandler;
+import io.penstock.broker.internal.InternalClient.InternalSubscription;
+import io.penstock.broker.internal.ReadPause;
 import io.penstock.protocol.Subjects;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Routing of one account inside the test's own thread. */
 final class TestingInternalClient implements InternalClient {
@@ -17,6 +21,9 @@ final class TestingInternalClient implements InternalClient {
 
     private final List<Sub> subs = new ArrayList<>();
     private final List<Watch> watches = new ArrayList<>();
+
+    /** What a handler gets when it pauses the publisher. */
+    Supplier<ReadPause> pauses = () -> ReadPause.NONE;
 
     TestingInternalClient(String account) {
         this.account = account;
@@ -66,7 +73,7 @@ final class TestingInternalClient implements InternalClient {
             }
             queues.add(sub.queue.isEmpty() ? " " : sub.queue);
             any = true;
-            sub.handler.onMessage(new TestingMessage(subject, reply, headers, payload));
+            sub.handler.onMessage(new TestingMessage(subject, reply, headers, payload, pauses));
         }
         return any;
     }

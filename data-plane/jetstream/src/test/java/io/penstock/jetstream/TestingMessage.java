@@ -2,11 +2,23 @@ package io.penstock.jetstream;
 
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.broker.internal.ReadPause;
+import java.util.function.Supplier;
 
 /** A message on its way to a handler, from a client of account A. */
-record TestingMessage(String subject, String reply, byte[] headers, byte[] payload) implements InboundMessage {
+record TestingMessage(String subject, String reply, byte[] headers, byte[] payload, Supplier<ReadPause> pauses)
+        implements InboundMessage {
     /** A request with this reply subject is the control plane's. */
     static final String MANAGEMENT_INBOX = "_INBOX.management";
+
+    TestingMessage(String subject, String reply, byte[] headers, byte[] payload) {
+        this(subject, reply, headers, payload, () -> ReadPause.NONE);
+    }
+
+    @Override
+    public ReadPause pausePublisher() {
+        return pauses.get();
+    }
 
     @Override
     public int headersLength() {

@@ -19,6 +19,7 @@ public final class Account {
     private final String name;
     private final StreamDirectory directory = new StreamDirectory();
     private final StorageLedger ledger = new StorageLedger();
+    private final PublishWindow window = new PublishWindow(PublishWindow.ACCOUNT_BYTES);
     private final MemoryLedger.Share memory;
     private final BatchRoom batches;
     private final AtomicLong apiTotal = new AtomicLong();
@@ -54,6 +55,11 @@ public final class Account {
 
     public MemoryLedger.Share memory() {
         return memory;
+    }
+
+    /** What waits to be stored in the streams led here. */
+    public PublishWindow window() {
+        return window;
     }
 
     /** Open batches in streams led here. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.AccountQuotas;
 import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.group.Lifecycle;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.state.ApplyResult;
@@ -15,8 +16,10 @@ import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
+import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.io.IOException;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
@@ -43,6 +46,32 @@ final class RestoreRun {
         /** @param error null when the stream is there */
         void ended(ObjectNode info, ApiError error);
     }
+
+    private enum State implements Lifecycle.State<State> {
+        RECEIVING,
+        VERIFYING,
+        /** The messages go into the log, for a stream that is still hidden. */
+        IMPORTING,
+        COMPLETING,
+        DONE,
+        FAILED,
+        /** The stream may exist, so nothing is removed. */
+        UNKNOWN;
+
+        @Override
+        public Set<State> successors() {
+            return switch (this) {
+                case RECEIVING -> Set.of(VERIFYING, FAILED);
+                case VERIFYING -> Set.of(IMPORTING, FAILED);
+                case IMPORTING -> Set.of(COMPLETING, FAILED);
+                case COMPLETING -> Set.of(DONE, FAILED, UNKNOWN);
+                case DONE, FAILED, UNKNOWN -> Set.of();
+            };
+        }
+    }
+
+    /** Owned by the thread of the restore. */
+    private final Lifecycle<State> life = new Lifecycle<>(State.RECEIVING);
 
     private final AccountContext account;
     private final LoopContext control;
@@ -110,14 +139,15 @@ final class RestoreRun {
     private void run() {
         String name = target.config().name();
         ObjectNode info = null;
-        boolean keep = false;
+        State outcome = State.FAILED;
         ApiError error;
         try {
             receiver.receive(file, account.name() + " > " + name);
             info = restore();
             error = null;
+            outcome = State.DONE;
         } catch (UnknownException e) {
-            keep = true;
+            outcome = State.UNKNOWN;
             error = JsError.STREAM_RESTORE.of(e.getMessage());
         } catch (RefusedException e) {
             error = e.error;
@@ -133,8 +163,8 @@ final class RestoreRun {
         file.remove();
         ObjectNode shown = info;
         ApiError told = error;
-        boolean remove = error != null && !keep;
-        if (remove) {
+        life.transitionTo(outcome);
+        if (life.is(State.FAILED)) {
             group.loop().execute(this::removeHidden);
         }
         control.loop().execute(() -> {
@@ -145,6 +175,7 @@ final class RestoreRun {
     }
 
     private ObjectNode restore() throws IOException, InterruptedException {
+        life.transitionTo(State.VERIFYING);
         StreamConfig config = target.localConfig();
         Archive archive = new Archive(file::read, tarTerms);
         RestoredStream rest =
@@ -155,10 +186,21 @@ final class RestoreRun {
             throw new ArchiveException(
                     "consumers and message ids come to " + end.length + " bytes; the most is " + MOST_END);
         }
+        boolean inMemory = config.storage() == StorageType.MEMORY;
+        requireMemory(end.length + (inMemory ? archive.bytes() : 0));
         takeRoom(archive.bytes(), rest.consumers());
+        life.transitionTo(State.IMPORTING);
         create(archive, config);
         messages(archive);
+        life.transitionTo(State.COMPLETING);
         return complete(end);
+    }
+
+    private void requireMemory(long bytes) throws RefusedException {
+        ApiError refusal = account.memoryRefusal(bytes);
+        if (refusal != null) {
+            throw new RefusedException(refusal);
+        }
     }
 
     /** As files count it, which is more than memory does. */
@@ -285,6 +327,7 @@ final class RestoreRun {
         while (receiver.room().behind()) {
             onLoop(control, done -> control.loop().schedule(PAUSE_NANOS, () -> done.complete(null)));
         }
+        requireMemory(body.length);
         if (receiver.room().full()) {
             throw JsError.STORAGE_RESOURCES_EXCEEDED.raise();
         }

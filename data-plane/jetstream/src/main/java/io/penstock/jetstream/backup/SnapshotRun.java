@@ -4,6 +4,8 @@ import io.penstock.broker.internal.EventIds;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.group.LeaderTask;
+import io.penstock.jetstream.group.Lifecycle;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.Subjects;
 import io.penstock.storage.FrozenMessages;
@@ -13,11 +15,12 @@ import java.io.Serial;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * Sends a backup of one stream: reads what was frozen, packs it, and publishes it chunk by chunk, as fast as the receiver
  * acknowledges. On a thread of its own; the loop only begins and ends it.
  */
-public final class SnapshotRun {
+public final class SnapshotRun implements LeaderTask {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotRun.class);
     private static final long ACK_SECONDS = 5;
 
@@ -33,6 +36,7 @@ public final class SnapshotRun {
     private static final long LOOK_NANOS = 20_000_000L;
 
     private static final String GONE = "408 No Interest";
+    private static final String STOPPED = "503 JetStream Stopped";
     private static final String SILENT = "408 No Flow Response";
 
     /** The receiver does not take part any more. */
@@ -45,6 +49,31 @@ public final class SnapshotRun {
         }
     }
 
+    private enum State implements Lifecycle.State<State> {
+        NEW,
+        SENDING,
+        /** The thread is to end at its next chunk. */
+        STOPPING,
+        ENDED;
+
+        @Override
+        public Set<State> successors() {
+            return switch (this) {
+                case NEW -> Set.of(SENDING);
+                case SENDING -> Set.of(STOPPING, ENDED);
+                case STOPPING -> Set.of(ENDED);
+                case ENDED -> Set.of();
+            };
+        }
+    }
+
+    /** Owned by the loop. */
+    private final Lifecycle<State> life = new Lifecycle<>(State.NEW);
+
+    /** Shows {@link State#STOPPING} to the thread. */
+    private volatile boolean stopRequested;
+
+    private final BiConsumer<LeaderTask, String> done;
     private final AccountContext account;
     private final InternalClient client;
     private final String stream;
@@ -63,12 +92,15 @@ public final class SnapshotRun {
     /** Whether the receiver was seen to subscribe to just this subject. */
     private boolean subscribed;
 
+    /** @param done hears on the loop why it failed, or null */
     SnapshotRun(
             AccountContext account,
             String stream,
             SnapshotRequest request,
             FrozenMessages messages,
-            List<ArchiveEntry> head) {
+            List<ArchiveEntry> head,
+            BiConsumer<LeaderTask, String> done) {
+        this.done = done;
         this.account = account;
         this.client = account.client();
         this.stream = stream;
@@ -80,18 +112,33 @@ public final class SnapshotRun {
         this.acks = "$JS.SNAPSHOT.ACK." + Subjects.fromUtf8(stream) + "." + EventIds.next();
     }
 
-    /** Begins; {@code done} hears on the loop why it failed, or null. */
-    void start(Consumer<String> done) {
+    @Override
+    public void start() {
+        life.transitionTo(State.SENDING);
         InternalSubscription answers = client.subscribe(acks + ".>", message -> answered());
         Thread.ofPlatform().daemon().name("backup-" + stream).start(() -> {
             String failure = run();
             answers.close();
             account.loopContext().loop().execute(() -> {
+                life.transitionTo(State.ENDED);
                 messages.close();
-                done.accept(failure);
+                done.accept(this, failure);
                 account.loopContext().soon();
             });
         });
+    }
+
+    /** The backup goes on: it reads frozen messages and needs no leader. */
+    @Override
+    public void pause() {}
+
+    @Override
+    public void stop() {
+        if (life.is(State.SENDING)) {
+            life.transitionTo(State.STOPPING);
+            stopRequested = true;
+            slots.release();
+        }
     }
 
     private void answered() {
@@ -163,6 +210,9 @@ public final class SnapshotRun {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted", e);
+        }
+        if (stopRequested) {
+            throw new ReceiverException(STOPPED);
         }
         if (receiverGone()) {
             throw new ReceiverException(GONE);

@@ -68,7 +68,8 @@ public final class Snapshots {
         ObjectNode begun = JetStreamJson.object();
         begun.set("state", JetStreamJson.tree(shown));
         account.advisories().backup(CREATED, name, begun, origin);
-        new SnapshotRun(account, name, request, frozen, head).start(failure -> {
+        SnapshotRun run = new SnapshotRun(account, name, request, frozen, head, (task, failure) -> {
+            stream.detach(task);
             sessions.leave(account);
             ObjectNode ended = JetStreamJson.object();
             ended.put("start", GoTime.format(now));
@@ -78,6 +79,7 @@ public final class Snapshots {
             }
             account.advisories().backup(COMPLETE, name, ended, origin);
         });
+        stream.attach(run);
     }
 
     /** What the log knows of a consumer; of one that is not kept there, what the leader knows. */

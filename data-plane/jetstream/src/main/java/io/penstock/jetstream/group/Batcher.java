@@ -236,7 +236,7 @@ final class Batcher {
             size += MAX_LENGTH_BYTES + chosen.get(i).length;
             async = async && entry.waiters.get(i).async();
         }
-        ByteWriter bytes = new ByteWriter(size + 2 * MAX_LENGTH_BYTES);
+        ByteWriter bytes = new ByteWriter(size + ReplicatedLog.SPARE_BYTES);
         for (byte[] record : chosen) {
             bytes.varint(record.length).raw(record, 0, record.length);
         }

@@ -4,7 +4,7 @@ import io.penstock.jetstream.account.Accounts;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.assignment.PendingRequests;
 import io.penstock.jetstream.loop.LoopContext;
-import io.penstock.jetstream.move.Reconciler;
+import io.penstock.jetstream.move.AssignmentReplies;
 import io.penstock.jetstream.repair.RepairCounts;
 import io.penstock.jetstream.stream.AccountStreams;
 import java.util.function.Function;
@@ -22,7 +22,7 @@ record GroupServices(
         Supplier<Assignments> assignments,
         Function<String, AccountStreams> streams,
         PendingRequests pendingRequests,
-        Reconciler.Replies replies,
+        AssignmentReplies replies,
         Accounts accounts,
         GroupRegistry groups,
         RepairCounts repairCounts) {}

@@ -6,6 +6,7 @@ import io.penstock.jetstream.group.CheckpointParts;
 import io.penstock.jetstream.group.GroupApplier;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.GroupName;
+import io.penstock.jetstream.group.LeaderTask;
 import io.penstock.jetstream.group.PeerQuestion;
 import io.penstock.jetstream.move.Exporter;
 import io.penstock.jetstream.move.Reconciler;
@@ -14,6 +15,7 @@ import io.penstock.jetstream.repair.GroupSnapshots;
 import io.penstock.jetstream.repair.RepairCounts;
 import io.penstock.jetstream.repair.RepairRequests;
 import io.penstock.jetstream.repair.Repairs;
+import io.penstock.jetstream.repair.ReplicaComparison;
 import io.penstock.jetstream.state.CheckResult;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.StreamSet;
@@ -37,6 +39,7 @@ public final class HostedGroup {
     private final Reconciler reconciler;
     private final Exporter exporter;
     private final Repairs repairs;
+    private final ReplicaComparison comparison;
     private final QuorumWatch quorum;
     private final StoreFactory stores;
     private final CheckpointParts parts;
@@ -61,6 +64,7 @@ public final class HostedGroup {
                 applier, leaders, registry, services.pendingRequests(), services.replies(), this::accepts);
         this.exporter = new Exporter(applier, leaders, reconciler);
         this.repairs = new Repairs(applier, registry, counts, leaders::reconfigured);
+        this.comparison = new ReplicaComparison(applier, registry, counts, repairs::diverged);
         this.quorum = new QuorumWatch(
                 applier, account -> services.streams().apply(account).context().advisories());
         applier.streams().storedBytes().reportTo(new NodeUsage(services.accounts()), services.loop()::defer);
@@ -87,8 +91,13 @@ public final class HostedGroup {
     void dismiss() {
         applier.follow();
         applier.stop();
+        tasks().forEach(LeaderTask::stop);
         quorum.stop();
         closeStreams();
+    }
+
+    private List<LeaderTask> tasks() {
+        return List.of(reconciler, comparison);
     }
 
     private void closeStreams() {
@@ -105,6 +114,7 @@ public final class HostedGroup {
         LOG.info("group {}: goes on with a copy from another replica", name());
         closeStreams();
         repairs.forget();
+        comparison.forget();
         replacement.run();
         streams().recover();
     }
@@ -142,7 +152,7 @@ public final class HostedGroup {
     CompletionStage<byte[]> answer(PeerQuestion question) {
         return question.kind().aboutMove()
                 ? exporter.answer(question)
-                : RepairRequests.answer(applier, repairs, question);
+                : RepairRequests.answer(applier, repairs, comparison, question);
     }
 
     /** How a stream is copied from another replica; before {@link #start}. */
@@ -157,7 +167,7 @@ public final class HostedGroup {
 
     /** Has the replicas compare, without waiting for the next time. */
     public void compareReplicas() {
-        repairs.check();
+        comparison.check();
     }
 
     /** What health reports about damaged streams, or null. */
@@ -231,7 +241,7 @@ public final class HostedGroup {
                 swept = true;
             }
             streams().all().forEach(reconciler::lead);
-            reconciler.begin();
+            tasks().forEach(LeaderTask::start);
             HiddenStreams.removeAll(applier);
         }
 
@@ -243,7 +253,7 @@ public final class HostedGroup {
         @Override
         public void stoppedLeading() {
             StorageException cause = new StorageException("this node leads group " + name() + " no more");
-            reconciler.forget();
+            tasks().forEach(LeaderTask::pause);
             applier.abandon(cause);
             leaders.follow(cause);
         }
@@ -302,7 +312,7 @@ public final class HostedGroup {
 
         @Override
         public void checked(CheckResult result) {
-            repairs.checked(result);
+            comparison.checked(result);
         }
 
         @Override

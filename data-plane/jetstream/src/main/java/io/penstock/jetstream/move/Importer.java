@@ -3,6 +3,8 @@ package io.penstock.jetstream.move;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.group.LeaderTask;
+import io.penstock.jetstream.group.Lifecycle;
 import io.penstock.jetstream.group.PeerQuestion;
 import io.penstock.jetstream.group.PeerRequests;
 import io.penstock.jetstream.group.Waiter;
@@ -11,6 +13,7 @@ import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.binary.ByteWriter;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -19,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * takes the rest, and tells the metadata. Runs at the leader of the target; the next leader goes on where the log ends.
  * Owned by the loop.
  */
-final class Importer {
+final class Importer implements LeaderTask {
     private static final Logger LOG = LoggerFactory.getLogger(Importer.class);
     private static final long PAUSE = 250_000_000L;
     private static final long REMINDER = 1_000_000_000L;
@@ -29,12 +32,30 @@ final class Importer {
 
     private static final int MOST = 64 << 20;
 
+    private enum State implements Lifecycle.State<State> {
+        NEW,
+        /** The source still takes writes. */
+        COPYING,
+        /** The source is fenced, and the rest is copied. */
+        FINISHING,
+        STOPPED;
+
+        @Override
+        public Set<State> successors() {
+            return switch (this) {
+                case NEW -> Set.of(COPYING, STOPPED);
+                case COPYING -> Set.of(FINISHING, STOPPED);
+                case FINISHING -> Set.of(COPYING, STOPPED);
+                case STOPPED -> Set.of();
+            };
+        }
+    }
+
+    private final Lifecycle<State> life = new Lifecycle<>(State.NEW);
     private final GroupContext engine;
     private final PeerRequests peers;
     private final StreamAssignment assignment;
     private final LeaderLocator source;
-    private boolean fenced;
-    private boolean closed;
     private GroupLoop.Timer timer;
 
     Importer(GroupContext engine, PeerRequests peers, StreamAssignment assignment) {
@@ -44,7 +65,9 @@ final class Importer {
         this.source = new LeaderLocator(engine, peers);
     }
 
-    void start() {
+    @Override
+    public void start() {
+        life.transitionTo(State.COPYING);
         LOG.info(
                 "stream {}/{} comes from group {} to {}",
                 assignment.account(),
@@ -55,21 +78,24 @@ final class Importer {
     }
 
     /** The move is over, or this node leads no more. */
-    void close() {
-        closed = true;
+    @Override
+    public void stop() {
+        if (!life.is(State.STOPPED)) {
+            life.transitionTo(State.STOPPED);
+        }
         if (timer != null) {
             timer.cancel();
         }
     }
 
     private void later(long nanos) {
-        if (!closed) {
+        if (!life.is(State.STOPPED)) {
             timer = engine.loop().schedule(nanos, this::step);
         }
     }
 
     private void step() {
-        if (closed) {
+        if (life.is(State.STOPPED)) {
             return;
         }
         StreamMachine stream = engine.streams().byGeneration(assignment.generation());
@@ -93,14 +119,17 @@ final class Importer {
         byte[] request = question.encode(assignment.group(), assignment.generation(), number);
         var _ = peers.ask(node, request)
                 .whenComplete((bytes, failure) -> engine.loop().execute(() -> {
-                    if (closed) {
+                    if (life.is(State.STOPPED)) {
                         return;
                     }
                     if (failure == null) {
                         answer.take(bytes);
                     } else {
                         LOG.debug("{} gives nothing of stream {}: {}", node, assignment.stream(), failure.toString());
-                        fenced = false;
+                        // The next leader of the source is asked for the fence again.
+                        if (life.is(State.FINISHING)) {
+                            life.transitionTo(State.COPYING);
+                        }
                         source.wrong();
                         later(PAUSE);
                     }
@@ -110,13 +139,13 @@ final class Importer {
     private void messages(byte[] piece) {
         if (piece.length > 0) {
             propose(RecordType.IMPORT, piece, () -> {
-                if (piece.length < NEARLY_ALL && !fenced) {
+                if (piece.length < NEARLY_ALL && life.is(State.COPYING)) {
                     fence();
                 } else {
                     step();
                 }
             });
-        } else if (fenced) {
+        } else if (life.is(State.FINISHING)) {
             ask(PeerQuestion.Kind.REST, 0, this::rest);
         } else {
             fence();
@@ -125,7 +154,7 @@ final class Importer {
 
     private void fence() {
         ask(PeerQuestion.Kind.FENCE, assignment.version(), done -> {
-            fenced = true;
+            life.transitionTo(State.FINISHING);
             step();
         });
     }
@@ -152,7 +181,7 @@ final class Importer {
         engine.propose(type, stream.id(), body, new Waiter() {
             @Override
             public void applied(ApplyResult result) {
-                if (closed) {
+                if (life.is(State.STOPPED)) {
                     return;
                 }
                 if (result instanceof ApplyResult.Refused refused) {

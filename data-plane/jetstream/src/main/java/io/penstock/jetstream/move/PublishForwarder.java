@@ -2,6 +2,8 @@ package io.penstock.jetstream.move;
 
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.group.LeaderTask;
+import io.penstock.jetstream.group.Lifecycle;
 import io.penstock.jetstream.group.PeerQuestion;
 import io.penstock.jetstream.group.PeerRequests;
 import io.penstock.jetstream.stream.ForwardedPublishes;
@@ -13,6 +15,7 @@ import io.penstock.protocol.binary.ByteWriter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * What the leader of a group still does for a stream that another group has by now: it goes on hearing what is published
  * until the other is sure to hear it, and passes that on. So there is no moment at which nobody hears. Owned by the loop.
  */
-public final class PublishForwarder implements Forwarder {
+public final class PublishForwarder implements Forwarder, LeaderTask {
     private static final Logger LOG = LoggerFactory.getLogger(PublishForwarder.class);
     private static final long PAUSE = 50_000_000L;
 
@@ -38,12 +41,37 @@ public final class PublishForwarder implements Forwarder {
     /** The other side's answer when it has taken what it was passed. */
     static final byte TAKEN = 1;
 
+    private enum State implements Lifecycle.State<State> {
+        NEW,
+        /** Publishes wait until the other group has a leader with the stream. */
+        LOCATING,
+        FORWARDING,
+        /** The stream was removed here, and what was heard before may still come. */
+        LINGERING,
+        /** The last publishes are passed on. */
+        ENDING,
+        STOPPED;
+
+        @Override
+        public Set<State> successors() {
+            return switch (this) {
+                case NEW -> Set.of(LOCATING, STOPPED);
+                case LOCATING -> Set.of(FORWARDING, STOPPED);
+                case FORWARDING -> Set.of(LINGERING, STOPPED);
+                case LINGERING -> Set.of(ENDING, STOPPED);
+                case ENDING -> Set.of(STOPPED);
+                case STOPPED -> Set.of();
+            };
+        }
+    }
+
+    private final Lifecycle<State> life = new Lifecycle<>(State.NEW);
     private final GroupContext engine;
     private final PeerRequests peers;
     private final StreamLeader stream;
     private final List<String> subjects;
     private final long generation;
-    private final LeaderLocator whereabouts;
+    private final LeaderLocator locator;
 
     private final Runnable leave;
 
@@ -52,11 +80,7 @@ public final class PublishForwarder implements Forwarder {
     /** What is being passed on, empty when nothing is. */
     private List<PublishCommand> passing = List.of();
 
-    private boolean arrived;
     private boolean busy;
-    private boolean gone;
-    private boolean ending;
-    private boolean closed;
     private long refusedSince = -1;
 
     /**
@@ -70,23 +94,28 @@ public final class PublishForwarder implements Forwarder {
         this.subjects = subjects;
         this.generation = stream.machine().generation();
         this.peers = peers;
-        this.whereabouts = new LeaderLocator(engine, peers);
+        this.locator = new LeaderLocator(engine, peers);
         this.leave = leave;
     }
 
-    void start() {
+    @Override
+    public void start() {
+        life.transitionTo(State.LOCATING);
         stream.leave(this, subjects);
         askWhetherItArrived();
     }
 
     /** Whether nothing is left to be passed on. */
     boolean isOver() {
-        return closed;
+        return life.is(State.STOPPED);
     }
 
     /** This node leads no more: nobody here knows what becomes of the stream. */
-    void close() {
-        closed = true;
+    @Override
+    public void stop() {
+        if (!isOver()) {
+            life.transitionTo(State.STOPPED);
+        }
         waiting.forEach(Incoming::drop);
         waiting.clear();
         passing.forEach(Incoming::drop);
@@ -103,29 +132,29 @@ public final class PublishForwarder implements Forwarder {
 
     private void askWhetherItArrived() {
         String group = group();
-        if (closed || gone || group.isEmpty()) {
+        if (isOver() || group.isEmpty()) {
             return;
         }
         byte[] question = PeerQuestion.Kind.ARRIVED.encode(group, generation, 0);
-        var _ = peers.ask(whereabouts.leader(group), question)
+        var _ = peers.ask(locator.leader(group), question)
                 .whenComplete((answer, failure) -> engine.loop().execute(() -> {
                     if (failure == null) {
                         arrived();
                     } else {
-                        whereabouts.wrong();
+                        locator.wrong();
                         var _ = engine.loop().schedule(PAUSE, this::askWhetherItArrived);
                     }
                 }));
     }
 
     private void arrived() {
-        if (closed) {
+        if (isOver()) {
             return;
         }
-        arrived = true;
+        life.transitionTo(State.FORWARDING);
         pass();
         var _ = engine.loop().schedule(SETTLE, () -> {
-            if (!closed && !gone) {
+            if (life.is(State.FORWARDING)) {
                 leave.run();
             }
         });
@@ -134,7 +163,7 @@ public final class PublishForwarder implements Forwarder {
     /** A message came that is for the other group. */
     @Override
     public void take(Incoming command) {
-        if (command instanceof PublishCommand message && message.batch() == null && !closed) {
+        if (command instanceof PublishCommand message && message.batch() == null && !isOver()) {
             waiting.add(message);
             pass();
         } else {
@@ -145,40 +174,43 @@ public final class PublishForwarder implements Forwarder {
     /** The stream is gone from this group. */
     @Override
     public void gone() {
-        gone = true;
-        if (arrived) {
+        if (life.is(State.FORWARDING)) {
+            life.transitionTo(State.LINGERING);
             var _ = engine.loop().schedule(LINGER, () -> {
-                ending = true;
-                pass();
+                if (!isOver()) {
+                    life.transitionTo(State.ENDING);
+                    pass();
+                }
             });
-        } else {
-            closed = true;
+        } else if (!isOver()) {
+            life.transitionTo(State.STOPPED);
             waiting.forEach(Incoming::missed);
             waiting.clear();
         }
     }
 
     private void pass() {
-        if (!arrived || busy || closed) {
+        if (life.is(State.LOCATING) || busy || isOver()) {
             return;
         }
         if (passing.isEmpty()) {
             passing = next();
         }
-        if (passing.isEmpty() && !ending) {
+        if (passing.isEmpty() && !life.is(State.ENDING)) {
             return;
         }
         String group = group();
         if (group.isEmpty()) {
             // It was taken off the cluster meanwhile.
-            close();
+            stop();
             return;
         }
         byte[] head = PeerQuestion.Kind.PASS_ON.encode(group, generation, 0);
-        ByteWriter out = new ByteWriter(1024).raw(head, 0, head.length).bool(ending && waiting.isEmpty());
+        ByteWriter out =
+                new ByteWriter(1024).raw(head, 0, head.length).bool(life.is(State.ENDING) && waiting.isEmpty());
         passing.forEach(message -> ForwardedPublishes.write(out, message));
         busy = true;
-        var _ = peers.ask(whereabouts.leader(group), out.toBytes())
+        var _ = peers.ask(locator.leader(group), out.toBytes())
                 .whenComplete((answer, failure) -> engine.loop().execute(() -> answered(answer, failure)));
     }
 
@@ -195,12 +227,12 @@ public final class PublishForwarder implements Forwarder {
 
     private void answered(byte[] answer, Throwable failure) {
         busy = false;
-        if (closed) {
+        if (isOver()) {
             return;
         }
         if (failure == null && answer.length > 0 && answer[0] != TAKEN) {
             // Surely not taken: whoever leads there now may take it.
-            whereabouts.wrong();
+            locator.wrong();
             long now = engine.loop().steady();
             refusedSince = refusedSince < 0 ? now : refusedSince;
             if (now - refusedSince < PATIENCE) {
@@ -216,8 +248,8 @@ public final class PublishForwarder implements Forwarder {
         refusedSince = -1;
         passing.forEach(Incoming::drop);
         passing = List.of();
-        if (ending && waiting.isEmpty()) {
-            closed = true;
+        if (life.is(State.ENDING) && waiting.isEmpty()) {
+            life.transitionTo(State.STOPPED);
         } else {
             pass();
         }

@@ -3,67 +3,58 @@ package io.penstock.jetstream.move;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.assignment.PendingRequests;
 import io.penstock.jetstream.assignment.StreamAssignment;
-import io.penstock.jetstream.group.DeferredCleanup;
 import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.group.LeaderTask;
+import io.penstock.jetstream.group.Lifecycle;
 import io.penstock.jetstream.group.PeerRequests;
 import io.penstock.jetstream.group.Waiter;
-import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.stream.GroupStreams;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.binary.ByteWriter;
-import io.penstock.protocol.jetstream.ApiError;
-import io.penstock.protocol.jetstream.JetStreamJson;
-import io.penstock.protocol.jetstream.JsError;
 import java.util.ArrayList;
+import java.util.Set;
 import java.util.function.Predicate;
-import org.agrona.collections.Long2ObjectHashMap;
-import org.agrona.collections.LongHashSet;
 
 /**
  * Brings the streams of a group in line with the cluster's metadata: the leader makes what is assigned and missing,
  * changes what has an older version, removes what was taken away. Owned by the loop.
  */
-public final class Reconciler {
+public final class Reconciler implements LeaderTask {
     private static final long PAUSE = 250_000_000L;
 
-    /** Answers whoever asked the metadata for a stream, or for a change of it. */
-    public interface Replies {
+    private enum State implements Lifecycle.State<State> {
+        PAUSED,
         /**
-         * @param stream null when it was refused
-         * @param refused why, or null
+         * This node leads, and has yet to hear all of the metadata that was there when it began. It creates nothing: a
+         * stream that is missing may have been here and left, which an older view does not tell.
          */
-        void assigned(StreamAssignment assignment, StreamLeader stream, ApiError refused);
+        CATCHING_UP,
+        CURRENT,
+        STOPPED;
+
+        @Override
+        public Set<State> successors() {
+            return switch (this) {
+                case PAUSED -> Set.of(CATCHING_UP, STOPPED);
+                case CATCHING_UP -> Set.of(CURRENT, PAUSED);
+                case CURRENT -> Set.of(PAUSED);
+                case STOPPED -> Set.of();
+            };
+        }
     }
 
+    private final Lifecycle<State> life = new Lifecycle<>(State.PAUSED);
     private final GroupContext engine;
     private final GroupStreams leaders;
-    private final PeerRequests peers;
     private final PendingRequests requests;
-    private final Replies replies;
+    private final AssignmentRecords records;
+    private final Moves moves;
 
     /** Whether this group, of those with the same name in the metadata, is the one to have a stream. */
     private final Predicate<StreamAssignment> accepts;
-
-    /** Generations whose creation is on its way into the log. */
-    private final LongHashSet creating = new LongHashSet();
-
-    /** Streams on their way here, by generation. */
-    private final Long2ObjectHashMap<Importer> importers = new Long2ObjectHashMap<>();
-
-    /** Streams that are in another group by now and still hear publishes for it, by their id here. */
-    private final Long2ObjectHashMap<PublishForwarder> handOvers = new Long2ObjectHashMap<>();
-
-    /** Generations whose removal is on its way into the log. */
-    private final LongHashSet removing = new LongHashSet();
-
-    /**
-     * Whether this node has heard all of the metadata that was there when it began to lead. Before that it makes nothing: a
-     * stream that is missing may have been here and left, which an older view does not tell.
-     */
-    private boolean sure;
 
     /** Tells one time of leading from the next. */
     private int leadership;
@@ -73,13 +64,13 @@ public final class Reconciler {
             GroupStreams leaders,
             PeerRequests peers,
             PendingRequests requests,
-            Replies replies,
+            AssignmentReplies replies,
             Predicate<StreamAssignment> accepts) {
         this.engine = engine;
         this.leaders = leaders;
-        this.peers = peers;
+        this.moves = new Moves(engine, peers);
         this.requests = requests;
-        this.replies = replies;
+        this.records = new AssignmentRecords(engine, leaders, requests, replies, this::arrived, this::assigned);
         this.accepts = accepts;
     }
 
@@ -98,8 +89,12 @@ public final class Reconciler {
         }
     }
 
-    /** This node leads from now on. */
-    public void begin() {
+    @Override
+    public void start() {
+        if (life.is(State.STOPPED)) {
+            return;
+        }
+        life.transitionTo(State.CATCHING_UP);
         all();
         if (engine.clustered()) {
             catchUp(leadership);
@@ -115,7 +110,7 @@ public final class Reconciler {
                 return;
             }
             if (current) {
-                sure = true;
+                life.transitionTo(State.CURRENT);
                 if (engine.leading()) {
                     all();
                 }
@@ -125,16 +120,22 @@ public final class Reconciler {
         });
     }
 
-    /** This node leads no more: what was on its way has no outcome here. */
-    public void forget() {
+    @Override
+    public void pause() {
         leadership++;
-        sure = false;
-        creating.clear();
-        removing.clear();
-        importers.values().forEach(Importer::close);
-        importers.clear();
-        handOvers.values().forEach(PublishForwarder::close);
-        handOvers.clear();
+        records.forget();
+        moves.pause();
+        if (life.is(State.CATCHING_UP) || life.is(State.CURRENT)) {
+            life.transitionTo(State.PAUSED);
+        }
+    }
+
+    @Override
+    public void stop() {
+        pause();
+        if (life.is(State.PAUSED)) {
+            life.transitionTo(State.STOPPED);
+        }
     }
 
     /** Whether a stream is at work in this group, by what the metadata says. */
@@ -192,27 +193,20 @@ public final class Reconciler {
         if ((comes || assignment.group().equals(engine.assignedName())) && !accepts.test(assignment)) {
             return;
         }
-        Importer importer = importers.get(assignment.generation());
-        if (importer != null && (!comes || importer.assignment().version() != assignment.version())) {
-            importers.remove(assignment.generation());
-            importer.close();
-            importer = null;
-        }
+        moves.stopStaleImport(assignment);
         if (assignment.group().equals(engine.assignedName())) {
             stays(assignment, stream);
         } else if (comes) {
             if (stream == null) {
-                create(assignment, Importer.creation(assignment, JetStreamJson.write(assignment.config())));
+                if (life.is(State.CURRENT)) {
+                    records.createForImport(assignment);
+                }
             } else if (stream.version() != assignment.version()) {
                 // Left from an earlier move: what has happened elsewhere since is not in it.
                 unassigned(assignment.generation());
                 return;
             }
-            if (importer == null) {
-                Importer fresh = new Importer(engine, peers, assignment);
-                importers.put(assignment.generation(), fresh);
-                fresh.start();
-            }
+            moves.startImport(assignment);
         } else if (stream != null) {
             leave(assignment, stream);
         }
@@ -220,16 +214,12 @@ public final class Reconciler {
 
     /** Another group has the stream. It is removed here once that one hears what is published. */
     private void leave(StreamAssignment assignment, StreamMachine stream) {
-        handOvers.values().removeIf(PublishForwarder::isOver);
         long generation = stream.generation();
-        StreamLeader runtime = leaders.led(stream.id());
-        if (runtime == null || !runtime.held()) {
+        StreamLeader leader = leaders.led(stream.id());
+        if (leader == null || !leader.held()) {
             unassigned(generation);
-        } else if (!handOvers.containsKey(stream.id())) {
-            PublishForwarder handOver = new PublishForwarder(
-                    engine, peers, runtime, assignment.config().subjects(), () -> unassigned(generation));
-            handOvers.put(stream.id(), handOver);
-            handOver.start();
+        } else {
+            moves.startForwarding(leader, assignment, () -> unassigned(generation));
         }
     }
 
@@ -243,18 +233,18 @@ public final class Reconciler {
     private void stays(StreamAssignment assignment, StreamMachine stream) {
         if (stream == null) {
             StreamMachine own = foundling(assignment);
-            if (own == null) {
-                create(assignment);
-            } else {
-                adopt(assignment, own);
+            if (own != null) {
+                records.adopt(assignment, own);
+            } else if (life.is(State.CURRENT)) {
+                records.create(assignment);
             }
             return;
         }
         boolean here = leaders.led(stream.id()) != null;
         arrived(stream);
-        StreamLeader runtime = leaders.led(stream.id());
-        if (!here && runtime != null) {
-            runtime.arrived();
+        StreamLeader leader = leaders.led(stream.id());
+        if (!here && leader != null) {
+            leader.arrived();
         }
         if (stream.fencedBefore(assignment.version())) {
             // That move was called off or begins anew: the stream serves while it is copied.
@@ -263,8 +253,13 @@ public final class Reconciler {
             engine.propose(RecordType.UNFENCE, stream.id(), body, Waiter.NOBODY);
         }
         if (stream.version() < assignment.version()) {
-            update(stream, assignment);
+            records.update(stream, assignment);
         }
+    }
+
+    public void unassigned(long generation) {
+        moves.stopImport(generation);
+        records.remove(generation);
     }
 
     /** The stream of this assignment from before the node joined the cluster, or null. */
@@ -278,130 +273,5 @@ public final class Reconciler {
                         && s.config().equals(assignment.config()))
                 .findFirst()
                 .orElse(null);
-    }
-
-    private void adopt(StreamAssignment assignment, StreamMachine stream) {
-        if (!creating.add(assignment.generation())) {
-            return;
-        }
-        byte[] body = new ByteWriter(20)
-                .varint(assignment.generation())
-                .varint(assignment.version())
-                .toBytes();
-        engine.propose(RecordType.ADOPT, stream.id(), body, new Waiter() {
-            @Override
-            public void applied(ApplyResult result) {
-                creating.remove(assignment.generation());
-                arrived(stream);
-                answer(assignment, result);
-                assigned(assignment);
-            }
-
-            @Override
-            public void unknown(Throwable cause) {
-                creating.remove(assignment.generation());
-            }
-        });
-    }
-
-    private void create(StreamAssignment assignment) {
-        create(
-                assignment,
-                new ByteWriter(512)
-                        .text(assignment.account())
-                        .block(JetStreamJson.write(assignment.config()))
-                        .varint(assignment.generation())
-                        .varint(assignment.version())
-                        .varint(assignment.created())
-                        .toBytes());
-    }
-
-    private void create(StreamAssignment assignment, byte[] body) {
-        if (!sure) {
-            return;
-        }
-        if (engine.streams().incomplete()) {
-            // It may be one of those whose copy is on its way. Another replica is about to lead, and has them all.
-            return;
-        }
-        if (!creating.add(assignment.generation())) {
-            return;
-        }
-        engine.propose(RecordType.STREAM_CREATE, 0, body, new Waiter() {
-            @Override
-            public void applied(ApplyResult result) {
-                creating.remove(assignment.generation());
-                answer(assignment, result);
-                // Changed meanwhile: the version of now is what counts.
-                StreamAssignment now = engine.assignments().get(assignment.account(), assignment.stream());
-                if (now != null && now.version() > assignment.version()) {
-                    assigned(now);
-                }
-            }
-
-            @Override
-            public void unknown(Throwable cause) {
-                creating.remove(assignment.generation());
-            }
-        });
-    }
-
-    private void update(StreamMachine stream, StreamAssignment assignment) {
-        ByteWriter body = new ByteWriter(512)
-                .block(JetStreamJson.write(assignment.config()))
-                .varint(assignment.version());
-        DeferredCleanup.propose(
-                engine, stream, RecordType.STREAM_UPDATE, body.toBytes(), result -> answer(assignment, result));
-    }
-
-    private void answer(StreamAssignment assignment, ApplyResult result) {
-        // Of a stream on its way, the group that still has it answers.
-        if (assignment.request() == null || !assignment.group().equals(engine.assignedName())) {
-            return;
-        }
-        requests.answered(assignment);
-        StreamMachine stream = engine.streams().byGeneration(assignment.generation());
-        StreamLeader runtime = stream == null ? null : leaders.led(stream.id());
-
-        switch (result) {
-            case ApplyResult.Refused refused -> replies.assigned(assignment, null, refused.error());
-            case null, default -> {
-                if (runtime != null) {
-                    replies.assigned(assignment, runtime, null);
-                } else if (engine.leading()) {
-                    replies.assigned(assignment, null, JsError.STREAM_NOT_FOUND.of());
-                }
-            }
-        }
-    }
-
-    public void unassigned(long generation) {
-        Importer importer = importers.remove(generation);
-        if (importer != null) {
-            importer.close();
-        }
-        StreamMachine stream = engine.streams().byGeneration(generation);
-        if (stream == null || !removing.add(generation)) {
-            return;
-        }
-        String name = stream.config().name();
-        engine.propose(RecordType.STREAM_DELETE, stream.id(), new byte[0], new Waiter() {
-            @Override
-            public void applied(ApplyResult result) {
-                removing.remove(generation);
-                // It may be on its way here again.
-                StreamAssignment now = engine.assignments().get(stream.account(), name);
-                if (now != null
-                        && now.generation() == generation
-                        && now.target().equals(engine.assignedName())) {
-                    assigned(now);
-                }
-            }
-
-            @Override
-            public void unknown(Throwable cause) {
-                removing.remove(generation);
-            }
-        });
     }
 }

@@ -3,7 +3,6 @@ package io.penstock.jetstream.repair;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.group.PeerQuestion;
 import io.penstock.storage.StorageException;
-import io.penstock.storage.store.StoreTransfer.Purpose;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -12,13 +11,14 @@ import java.util.concurrent.CompletionStage;
 public final class RepairRequests {
     private RepairRequests() {}
 
-    public static CompletionStage<byte[]> answer(GroupContext group, Repairs repairs, PeerQuestion question) {
+    public static CompletionStage<byte[]> answer(
+            GroupContext group, Repairs repairs, ReplicaComparison comparison, PeerQuestion question) {
         return switch (question.kind()) {
             case DAMAGED -> repairs.losses().answer(question.stream(), question.rest());
-            case CHECKED -> repairs.result(question.number());
+            case CHECKED -> comparison.result(question.number());
             case WANTED -> CompletableFuture.completedFuture(Succession.answer(repairs.wanted()));
             case REPAIR -> {
-                repairs.want(question.stream(), Purpose.REPLACE, "differs from the other replicas");
+                repairs.diverged(question.stream());
                 yield CompletableFuture.completedFuture(new byte[0]);
             }
             case DESCRIBE, READ -> copy(group, repairs.copies(), question);

@@ -2,53 +2,46 @@ package io.penstock.jetstream.repair;
 
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.RaftGroup;
-import io.penstock.consensus.Replica;
 import io.penstock.jetstream.group.GroupContext;
-import io.penstock.jetstream.group.PeerQuestion;
+import io.penstock.jetstream.group.Lifecycle;
 import io.penstock.jetstream.group.PeerRequests;
-import io.penstock.jetstream.group.Waiter;
-import io.penstock.jetstream.state.ApplyResult;
-import io.penstock.jetstream.state.CheckResult;
-import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.StreamSet;
-import io.penstock.protocol.binary.ByteReader;
-import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.storage.DamagedCopyException;
 import io.penstock.storage.store.StoreTransfer.Purpose;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the replicas of a group equal and whole. The leader has them compare what their streams come to at one entry of
- * the log; who differs from the majority, or has damaged files, fetches a copy of the stream. A leader in that position
- * lets another lead first, see {@link Succession}. Owned by the loop.
+ * Replaces this replica's damaged or diverged streams by copies from the leader, one at a time. A leader that needs a
+ * copy lets another replica lead first, see {@link Succession}. Owned by the loop.
  */
 public final class Repairs {
+
     private static final Logger LOG = LoggerFactory.getLogger(Repairs.class);
-    private static final long CHECK_PAUSE = 30_000_000_000L;
-    private static final long ANSWER_PAUSE = 2_000_000_000L;
     private static final long RETRY_PAUSE = 2_000_000_000L;
     private static final long LONGEST_RETRY_PAUSE = 3_600_000_000_000L;
-    private static final int STREAMS_AT_ONCE = 256;
 
-    /** A replica does not have the stream. */
-    private static final long MISSING = -1;
+    private enum State implements Lifecycle.State<State> {
+        IDLE,
+        FETCHING,
+        /** The stream that is being fetched went on meanwhile: the copy does not fit it any more. */
+        OVERTAKEN;
 
-    /** Results that are kept, for a leader that asks late. */
-    private static final int RESULTS = 8;
+        @Override
+        public Set<State> successors() {
+            return switch (this) {
+                case IDLE -> Set.of(FETCHING);
+                case FETCHING -> Set.of(OVERTAKEN, IDLE);
+                case OVERTAKEN -> Set.of(IDLE);
+            };
+        }
+    }
 
     /** Why a stream is to be fetched, and when. */
     private static final class Need {
@@ -79,22 +72,12 @@ public final class Repairs {
     /** Streams that are to be fetched. */
     private final LinkedHashMap<Long, Need> wanted = new LinkedHashMap<>();
 
-    private final TreeMap<Long, CheckResult> results = new TreeMap<>();
+    private final Lifecycle<State> life = new Lifecycle<>(State.IDLE);
     private Copies copies;
-    private GroupLoop.Timer timer;
     private GroupLoop.Timer retry;
-    private boolean running;
-
-    /** Whether the stream that is being fetched went on meanwhile: the copy does not fit it any more. */
-    private boolean overtaken;
 
     /** The stream that is being fetched. */
     private long fetching;
-
-    /** Whether a check is on its way into the log: two in one entry could not be told apart. */
-    private boolean checking;
-
-    private long next;
 
     public Repairs(GroupContext engine, PeerRequests peers, RepairCounts counts, Consumer<StreamMachine> changed) {
         this.engine = engine;
@@ -133,156 +116,18 @@ public final class Repairs {
         return copies;
     }
 
-    // --- comparing ------------------------------------------------------------------------------------------------
-
     /** The role changed. */
     public void roleChanged() {
-        if (timer != null) {
-            timer.cancel();
-            timer = null;
-        }
-        if (engine.leading() && engine.replicated()) {
-            timer = engine.loop().schedule(CHECK_PAUSE, this::check);
-        }
         succession.forget();
         engine.loop().execute(losses::step);
         wanted.values().forEach(need -> need.pause = 0);
         go();
     }
 
-    /** Has the replicas compare some streams now. */
-    public void check() {
-        timer = null;
-        if (!engine.leading()) {
-            return;
-        }
-        timer = engine.loop().schedule(CHECK_PAUSE, this::check);
-        if (checking || engine.streams().all().isEmpty()) {
-            return;
-        }
-        checking = true;
-        byte[] body = new ByteWriter(24).varint(next).varint(STREAMS_AT_ONCE).toBytes();
-        engine.propose(RecordType.CHECK, 0, body, new Waiter() {
-            @Override
-            public void applied(ApplyResult result) {
-                checking = false;
-                if (result instanceof CheckResult mine) {
-                    next = mine.next();
-                    engine.loop().schedule(ANSWER_PAUSE, () -> compare(mine));
-                }
-            }
-
-            @Override
-            public void unknown(Throwable cause) {
-                checking = false;
-            }
-        });
+    /** A stream differs from the majority of its replicas. */
+    public void diverged(long id) {
+        want(id, Purpose.REPLACE, "differs from the other replicas");
     }
-
-    public void checked(CheckResult result) {
-        results.put(result.index(), result);
-        while (results.size() > RESULTS) {
-            results.pollFirstEntry();
-        }
-    }
-
-    /** What this replica came to at an entry; fails when it is not known here. */
-    public CompletionStage<byte[]> result(long index) {
-        CheckResult result = results.get(index);
-        if (result == null) {
-            return CompletableFuture.failedFuture(new IllegalStateException("no check at entry " + index));
-        }
-        ByteWriter out = new ByteWriter(16 * result.digests().size() + 8)
-                .varint(result.digests().size());
-        result.digests().forEach((id, digest) -> out.varint(id).varint(digest));
-        return CompletableFuture.completedFuture(out.toBytes());
-    }
-
-    private void compare(CheckResult mine) {
-        if (!engine.leading() || !(engine.log() instanceof RaftGroup group)) {
-            return;
-        }
-        Map<String, Map<Long, Long>> answers = new HashMap<>();
-        answers.put(engine.options().serverName(), mine.digests());
-        List<String> others = group.replicas().stream()
-                .filter(r -> !r.node().equals(engine.options().serverName()) && !r.offline())
-                .map(Replica::node)
-                .toList();
-        int[] open = {others.size()};
-        for (String node : others) {
-            byte[] question = PeerQuestion.Kind.CHECKED.encode(engine.name(), 0, mine.index());
-            var _ = peers.ask(node, question)
-                    .whenComplete((bytes, failure) -> engine.loop().execute(() -> {
-                        if (failure == null) {
-                            answers.put(node, decode(bytes));
-                        }
-                        if (--open[0] == 0) {
-                            judge(answers, group.replicas().size());
-                        }
-                    }));
-        }
-    }
-
-    private static Map<Long, Long> decode(byte[] bytes) {
-        ByteReader in = new ByteReader(bytes);
-        Map<Long, Long> digests = new HashMap<>();
-        for (long left = in.varint(); left > 0; left--) {
-            digests.put(in.varint(), in.varint());
-        }
-        return digests;
-    }
-
-    /** Finds who differs from the majority, stream by stream, and has it repaired. */
-    private void judge(Map<String, Map<Long, Long>> answers, int replicas) {
-        if (!engine.leading()) {
-            return;
-        }
-        TreeSet<Long> ids = new TreeSet<>();
-        answers.values().forEach(digests -> ids.addAll(digests.keySet()));
-        for (long id : ids) {
-            // One that was deleted meanwhile may be missing where the log is applied again after a restart.
-            if (engine.streams().get(id) != null) {
-                judge(id, answers, replicas);
-            }
-        }
-    }
-
-    private void judge(long id, Map<String, Map<Long, Long>> answers, int replicas) {
-        Map<Long, Integer> votes = new HashMap<>();
-        answers.values().forEach(digests -> votes.merge(digests.getOrDefault(id, MISSING), 1, Integer::sum));
-        votes.remove(CheckResult.UNKNOWN);
-        if (votes.size() < 2) {
-            return;
-        }
-        long majority = votes.entrySet().stream()
-                .filter(e -> e.getKey() != MISSING && e.getValue() * 2 > replicas)
-                .mapToLong(Map.Entry::getKey)
-                .findFirst()
-                .orElse(MISSING);
-        if (majority == MISSING) {
-            counts.undecided.increment();
-            LOG.error("group {}: replicas differ in stream {} and none has a majority", engine.name(), id);
-            return;
-        }
-        answers.forEach((node, digests) -> {
-            long digest = digests.getOrDefault(id, MISSING);
-            if (digest != majority && digest != CheckResult.UNKNOWN) {
-                counts.diverged.increment();
-                order(node, id);
-            }
-        });
-    }
-
-    private void order(String node, long id) {
-        LOG.error("group {}: the replica at {} differs in stream {}; it fetches a copy", engine.name(), node, id);
-        if (node.equals(engine.options().serverName())) {
-            want(id, Purpose.REPLACE, "differs from the other replicas");
-        } else {
-            var _ = peers.ask(node, PeerQuestion.Kind.REPAIR.encode(engine.name(), id, 0));
-        }
-    }
-
-    // --- fetching -------------------------------------------------------------------------------------------------
 
     /** A stream is to be fetched from another replica. */
     public void want(long id, Purpose purpose, String reason) {
@@ -303,8 +148,8 @@ public final class Repairs {
 
     /** This node is about to lead: a stream that rests only for its copy serves, since there may be no better one. */
     public void beforeLeading() {
-        if (running && resume(fetching)) {
-            overtaken = true;
+        if (!life.is(State.IDLE) && resume(fetching) && life.is(State.FETCHING)) {
+            life.transitionTo(State.OVERTAKEN);
         }
     }
 
@@ -340,7 +185,9 @@ public final class Repairs {
         later();
         if (engine.leading()) {
             stepAside();
-        } else if (!running && copies != null && !engine.log().leader().isEmpty()) {
+        } else if (life.is(State.IDLE)
+                && copies != null
+                && !engine.log().leader().isEmpty()) {
             long now = engine.loop().steady();
             wanted.entrySet().stream()
                     .filter(e -> e.getValue().pause == 0 || now - e.getValue().triedAt >= e.getValue().pause)
@@ -360,8 +207,7 @@ public final class Repairs {
     }
 
     private void fetch(long id, Purpose purpose) {
-        running = true;
-        overtaken = false;
+        life.transitionTo(State.FETCHING);
         fetching = id;
         engine.streams().beginRepair(id);
         changed.accept(engine.streams().get(id));
@@ -369,7 +215,8 @@ public final class Repairs {
     }
 
     private void arrived(long id, String name, Exception failure) {
-        running = false;
+        boolean overtaken = life.is(State.OVERTAKEN);
+        life.transitionTo(State.IDLE);
         Need need = wanted.get(id);
         // Without a backlog the stream was deleted meanwhile, or all were replaced.
         if (engine.isStopped() || need == null || overtaken || !engine.streams().repairing(id)) {
@@ -416,7 +263,6 @@ public final class Repairs {
     /** The stream was deleted, or all were replaced: what was wanted is not any more. */
     public void forget() {
         wanted.clear();
-        results.clear();
     }
 
     public boolean idle() {

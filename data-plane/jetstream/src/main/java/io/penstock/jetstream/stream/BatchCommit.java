@@ -3,6 +3,8 @@ package io.penstock.jetstream.stream;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.BatchRecord;
 import io.penstock.jetstream.state.BatchResult;
+import io.penstock.jetstream.state.PublishResult;
+import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.header.BatchPart;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.binary.ByteWriter;
@@ -14,11 +16,14 @@ import java.util.List;
 final class BatchCommit implements Incoming {
     private static final String COMMIT_LINE = "Nats-Batch-Commit: 1\r\n";
 
-    private final StreamLeader stream;
+    private final StreamWriter stream;
     private final String id;
     private final String reply;
     private final byte[] record;
     private final int count;
+
+    /** When its last message arrived, by the steady clock. */
+    private final long arrival;
 
     /** Messages that count as waiting for the stream, and their bytes. */
     private final int waiting;
@@ -29,9 +34,9 @@ final class BatchCommit implements Incoming {
     private final long staged;
 
     private BatchCommit(
-            StreamLeader stream,
+            StreamWriter stream,
             String id,
-            String reply,
+            PublishCommand last,
             byte[] record,
             int count,
             int waiting,
@@ -39,7 +44,8 @@ final class BatchCommit implements Incoming {
             long staged) {
         this.stream = stream;
         this.id = id;
-        this.reply = reply;
+        this.reply = last.reply();
+        this.arrival = last.arrival();
         this.record = record;
         this.count = count;
         this.waiting = waiting;
@@ -55,7 +61,7 @@ final class BatchCommit implements Incoming {
      * @param staged bytes that count as held by batches until there is an outcome
      */
     static BatchCommit of(
-            StreamLeader stream, String id, List<PublishCommand> messages, PublishCommand last, long staged) {
+            StreamWriter stream, String id, List<PublishCommand> messages, PublishCommand last, long staged) {
         boolean marker = messages.getLast() != last;
         long cost = marker ? last.cost() : 0;
         int capacity = 0;
@@ -68,14 +74,7 @@ final class BatchCommit implements Incoming {
             add(out, messages.get(i), marker && i == messages.size() - 1);
         }
         return new BatchCommit(
-                stream,
-                id,
-                last.reply(),
-                out.toBytes(),
-                messages.size(),
-                messages.size() + (marker ? 1 : 0),
-                cost,
-                staged);
+                stream, id, last, out.toBytes(), messages.size(), messages.size() + (marker ? 1 : 0), cost, staged);
     }
 
     private static void add(ByteWriter out, PublishCommand message, boolean ends) {
@@ -92,7 +91,12 @@ final class BatchCommit implements Incoming {
 
     @Override
     public void run() {
-        stream.commit(this);
+        stream.write(this);
+    }
+
+    @Override
+    public ApplyResult applyTo(StreamMachine machine, long now, PublishResult scratch) {
+        return machine.publishBatch(now, BatchRecord.of(record, record.length));
     }
 
     @Override
@@ -137,12 +141,16 @@ final class BatchCommit implements Incoming {
         return record;
     }
 
+    long arrival() {
+        return arrival;
+    }
+
     String id() {
         return id;
     }
 
     @Override
-    public StreamLeader stream() {
+    public StreamWriter stream() {
         return stream;
     }
 

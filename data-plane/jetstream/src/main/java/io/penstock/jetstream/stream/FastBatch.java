@@ -23,7 +23,7 @@ final class FastBatch {
     private static final int MAX_WRITE_MESSAGES = 1_000;
     private static final int MAX_WRITE_BYTES = 2 << 20;
 
-    private final StreamLeader stream;
+    private final StreamWriter stream;
     private final FastBatches batches;
     private final PublishReplies replies;
     private final String id;
@@ -48,7 +48,7 @@ final class FastBatch {
 
     private long touched;
 
-    FastBatch(StreamLeader stream, FastBatches batches, String id) {
+    FastBatch(StreamWriter stream, FastBatches batches, String id) {
         this.stream = stream;
         this.batches = batches;
         this.replies = stream.replies();
@@ -203,7 +203,7 @@ final class FastBatch {
             bytes += messages.getLast().cost();
         }
         writing = true;
-        stream.store(new FastBatchWrite(stream, this, messages, !gapsAllowed));
+        stream.write(new FastBatchWrite(stream, this, messages, !gapsAllowed));
     }
 
     /** Whether {@code next} asks for nothing but to be stored behind {@code last}. */

@@ -2,6 +2,8 @@ package io.penstock.jetstream.stream;
 
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.FastBatchRecord;
+import io.penstock.jetstream.state.PublishResult;
+import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.header.BatchPart;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
@@ -10,12 +12,12 @@ import java.util.List;
 
 /** Consecutive messages of a fast batch on their way into the stream, as one record of the log. Owned by the loop. */
 final class FastBatchWrite implements Incoming {
-    private final StreamLeader stream;
+    private final StreamWriter stream;
     private final FastBatch batch;
     private final List<PublishCommand> messages;
     private final byte[] record;
 
-    FastBatchWrite(StreamLeader stream, FastBatch batch, List<PublishCommand> messages, boolean stopAtRefusal) {
+    FastBatchWrite(StreamWriter stream, FastBatch batch, List<PublishCommand> messages, boolean stopAtRefusal) {
         this.stream = stream;
         this.batch = batch;
         this.messages = messages;
@@ -38,12 +40,18 @@ final class FastBatchWrite implements Incoming {
 
     @Override
     public void run() {
-        stream.store(this);
+        stream.write(this);
+    }
+
+    @Override
+    public ApplyResult applyTo(StreamMachine machine, long now, PublishResult scratch) {
+        return FastBatchRecord.apply(machine, now, record);
     }
 
     @Override
     public void applied(ApplyResult result) {
         if (result instanceof FastBatchRecord.Results results) {
+            stream.replies().timed(messages.getFirst().arrival(), messages.size());
             batch.written(messages, results.messages());
             return;
         }
@@ -73,7 +81,7 @@ final class FastBatchWrite implements Incoming {
     }
 
     @Override
-    public StreamLeader stream() {
+    public StreamWriter stream() {
         return stream;
     }
 

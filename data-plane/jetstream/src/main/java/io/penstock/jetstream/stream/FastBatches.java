@@ -17,12 +17,12 @@ import java.util.Map;
 final class FastBatches {
     private static final int MAX_ID_BYTES = 64;
 
-    private final StreamLeader stream;
+    private final StreamWriter stream;
     private final GroupLoop loop;
     private final Map<String, FastBatch> open = new LinkedHashMap<>();
     private GroupLoop.Timer timer;
 
-    FastBatches(StreamLeader stream, GroupLoop loop) {
+    FastBatches(StreamWriter stream, GroupLoop loop) {
         this.stream = stream;
         this.loop = loop;
     }

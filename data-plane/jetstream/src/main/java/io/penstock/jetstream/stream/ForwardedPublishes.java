@@ -7,6 +7,8 @@ import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.zip.CRC32C;
 
 /**
@@ -39,7 +41,7 @@ public final class ForwardedPublishes {
         }
     }
 
-    private final StreamLeader stream;
+    private final GroupLoop loop;
     private final Runnable over;
 
     /** How many more came straight (above zero) or were passed on (below) of what is equal. */
@@ -48,10 +50,10 @@ public final class ForwardedPublishes {
     private GroupLoop.Timer end;
 
     /** @param over runs when nothing is to be told apart any more */
-    ForwardedPublishes(StreamLeader stream, Runnable over) {
-        this.stream = stream;
+    ForwardedPublishes(GroupLoop loop, Runnable over) {
+        this.loop = loop;
         this.over = over;
-        this.end = stream.group().loop().schedule(LONGEST, over);
+        this.end = loop.schedule(LONGEST, over);
     }
 
     void close() {
@@ -90,20 +92,20 @@ public final class ForwardedPublishes {
     }
 
     /** Takes what the leader of the group before passes on. */
-    void passedOn(ByteReader in) {
+    void passedOn(ByteReader in, Function<InboundMessage, PublishCommand> commands, Consumer<PublishCommand> taken) {
         boolean last = in.bool();
         while (in.hasMore()) {
             boolean early = in.bool();
             String subject = in.latin();
             String reply = in.bool() ? in.latin() : null;
-            PublishCommand command = PublishCommand.of(stream, new Passed(subject, reply, in.block(), in.block()));
+            PublishCommand command = commands.apply(new Passed(subject, reply, in.block(), in.block()));
             if (early || counts(Mark.of(command), -1)) {
-                stream.takePassedOn(command);
+                taken.accept(command);
             }
         }
         if (last) {
             end.cancel();
-            end = stream.group().loop().schedule(LINGER, over);
+            end = loop.schedule(LINGER, over);
         }
     }
 

@@ -35,7 +35,19 @@ public final class GroupStreams {
             return;
         }
         AccountStreams account = accounts.apply(stream.account());
-        StreamLeader leader = new StreamLeader(consumers, admission, account, stream, () -> reconfigured(stream));
+        StreamLeader leader = new StreamLeader(
+                consumers, admission, account.context(), account.requests(), stream, new StreamLeader.Listener() {
+                    @Override
+                    public void reconfigured(StreamLeader changed) {
+                        account.publish(changed);
+                        GroupStreams.this.reconfigured(stream);
+                    }
+
+                    @Override
+                    public void released(StreamLeader gone) {
+                        account.letGo(gone);
+                    }
+                });
         led.put(stream.id(), leader);
         account.lead(leader);
     }

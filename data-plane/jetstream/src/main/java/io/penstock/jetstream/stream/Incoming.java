@@ -1,17 +1,23 @@
 package io.penstock.jetstream.stream;
 
 import io.penstock.jetstream.group.Waiter;
+import io.penstock.jetstream.state.ApplyResult;
+import io.penstock.jetstream.state.PublishResult;
+import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.PersistMode;
 
 /** What was published on its way into a stream: one message or a batch. Running it has its stream take it. On the loop. */
 public interface Incoming extends Runnable, Waiter {
-    StreamLeader stream();
+    StreamWriter stream();
 
     /** Where the acknowledgement goes, or null. */
     String reply();
 
     /** What goes into the log. */
     byte[] record();
+
+    /** Applies it to a stream in memory, which has no log. The answer may be {@code scratch}. */
+    ApplyResult applyTo(StreamMachine machine, long now, PublishResult scratch);
 
     /** Its stream is gone from here, and nobody passes it on. */
     void missed();

@@ -54,7 +54,7 @@ final class OpenBatches {
 
     private record Refusal(ApiError error, Reason reason) {}
 
-    private final StreamLeader stream;
+    private final StreamWriter stream;
     private final GroupLoop loop;
 
     /** By id, the one that has rested longest first. */
@@ -62,7 +62,7 @@ final class OpenBatches {
 
     private GroupLoop.Timer timer;
 
-    OpenBatches(StreamLeader stream, GroupLoop loop) {
+    OpenBatches(StreamWriter stream, GroupLoop loop) {
         this.stream = stream;
         this.loop = loop;
     }
@@ -180,6 +180,7 @@ final class OpenBatches {
         batch.messages.add(command);
         batch.bytes += command.cost();
         room().take(command.cost());
+        stream.ingest().stage(1, command.cost());
     }
 
     private void stage(Batch batch, PublishCommand command) {
@@ -197,10 +198,12 @@ final class OpenBatches {
             add(batch, command);
         }
         room().closed();
-        stream.commit(BatchCommit.of(stream, batch.id, batch.messages, command, batch.bytes));
+        stream.ingest().unstage(batch.messages.size(), batch.bytes);
+        stream.write(BatchCommit.of(stream, batch.id, batch.messages, command, batch.bytes));
     }
 
     private void end(Batch batch) {
+        stream.ingest().unstage(batch.messages.size(), batch.bytes);
         batch.messages.forEach(PublishCommand::drop);
         room().give(batch.bytes);
         room().closed();

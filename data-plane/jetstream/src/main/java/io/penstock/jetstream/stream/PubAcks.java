@@ -13,6 +13,9 @@ public final class PubAcks {
     private final byte[] prefix;
     private final String stream;
 
+    /** The last acknowledgement. The next one overwrites it when it has the same length. */
+    private byte[] reused = {};
+
     public PubAcks(String stream, String domain) {
         this.stream = stream;
         String quoted = new String(JetStreamJson.write(stream), StandardCharsets.UTF_8);
@@ -22,10 +25,15 @@ public final class PubAcks {
         prefix = ("{\"stream\":" + quoted + "," + place + "\"seq\":").getBytes(StandardCharsets.UTF_8);
     }
 
+    /** The array is valid until the next call. */
     byte[] accepted(long sequence, boolean duplicate) {
         byte[] tail = duplicate ? DUPLICATE : END;
         int digits = digits(sequence);
-        byte[] out = Arrays.copyOf(prefix, prefix.length + digits + tail.length);
+        int length = prefix.length + digits + tail.length;
+        if (reused.length != length) {
+            reused = Arrays.copyOf(prefix, length);
+        }
+        byte[] out = reused;
         long rest = sequence;
         for (int i = prefix.length + digits - 1; i >= prefix.length; i--) {
             out[i] = (byte) ('0' + rest % 10);

@@ -5,10 +5,12 @@ import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.BatchRecord;
 import io.penstock.jetstream.state.PublishResult;
 import io.penstock.jetstream.state.RecordType;
+import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.header.BatchPart;
 import io.penstock.jetstream.state.header.LegacyHeaders;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.JsError;
+import java.util.function.Consumer;
 
 /**
  * A message on its way into a stream: the record of the log, made once on the publisher's event loop, and whom to
@@ -18,7 +20,14 @@ public final class PublishCommand implements Incoming {
     /** Bytes a store counts for a message beside its subject, headers and payload, at most. */
     private static final int STORING_OVERHEAD = 34;
 
-    private final StreamLeader stream;
+    private final StreamWriter stream;
+
+    /** The first stage of the pipeline on the loop. */
+    private final Consumer<PublishCommand> intake;
+
+    /** By the steady clock. */
+    private final long arrival;
+
     private final String subject;
     private final String reply;
     private final byte[] record;
@@ -38,21 +47,33 @@ public final class PublishCommand implements Incoming {
     private StreamQuota.Verdict verdict = StreamQuota.Verdict.OPEN;
 
     private PublishCommand(
-            StreamLeader stream, String subject, String reply, byte[] record, int headersOffset, int payloadOffset) {
+            StreamWriter stream,
+            Consumer<PublishCommand> intake,
+            InboundMessage message,
+            long arrival,
+            byte[] record,
+            int headersOffset,
+            int payloadOffset) {
         this.stream = stream;
-        this.subject = subject;
-        this.reply = reply;
+        this.intake = intake;
+        this.arrival = arrival;
+        this.subject = message.subject();
+        this.reply = message.reply();
         this.record = record;
         this.headersOffset = headersOffset;
         this.payloadOffset = payloadOffset;
-        this.fast = FastBatchPart.of(reply, record, headersOffset, payloadOffset - headersOffset);
-        this.batch = payloadOffset == headersOffset || fast != null
-                ? null
-                : BatchPart.of(record, headersOffset, payloadOffset - headersOffset);
+        int headers = payloadOffset - headersOffset;
+        boolean ordinary = headers == 0 || LegacyHeaders.agreeWithoutBatch(record, headersOffset, headers);
+        if (!ordinary && !LegacyHeaders.agree(record, headersOffset, headers)) {
+            record[0] = (byte) RecordType.PUBLISH_V2.code();
+        }
+        this.fast = FastBatchPart.of(reply, record, headersOffset, headers);
+        this.batch = ordinary || fast != null ? null : BatchPart.of(record, headersOffset, headers);
     }
 
     /** Copies the message; on the publisher's event loop. */
-    static PublishCommand of(StreamLeader stream, InboundMessage message) {
+    static PublishCommand of(
+            StreamWriter stream, Consumer<PublishCommand> intake, InboundMessage message, long arrival) {
         String subject = message.subject();
         int headers = message.headersLength();
         int payload = message.payloadLength();
@@ -68,14 +89,11 @@ public final class PublishCommand implements Incoming {
         byte[] record = out.array();
         if (headers > 0) {
             message.copyHeaders(record, headersAt);
-            if (!LegacyHeaders.agree(record, headersAt, headers)) {
-                record[0] = (byte) RecordType.PUBLISH_V2.code();
-            }
         }
         if (payload > 0) {
             message.copyPayload(record, payloadAt);
         }
-        return new PublishCommand(stream, subject, message.reply(), record, headersAt, payloadAt);
+        return new PublishCommand(stream, intake, message, arrival, record, headersAt, payloadAt);
     }
 
     @Override
@@ -129,7 +147,13 @@ public final class PublishCommand implements Incoming {
     /** On the loop. */
     @Override
     public void run() {
-        stream.publish(this);
+        intake.accept(this);
+    }
+
+    @Override
+    public ApplyResult applyTo(StreamMachine machine, long now, PublishResult scratch) {
+        machine.publish(now, subject, record, headersOffset, headersLength(), payloadOffset, payloadLength(), scratch);
+        return scratch;
     }
 
     @Override
@@ -152,12 +176,16 @@ public final class PublishCommand implements Incoming {
         return record.length + STORING_OVERHEAD;
     }
 
+    long arrival() {
+        return arrival;
+    }
+
     String subject() {
         return subject;
     }
 
     @Override
-    public StreamLeader stream() {
+    public StreamWriter stream() {
         return stream;
     }
 

@@ -17,9 +17,9 @@ final class PublishLimits {
     private PublishLimits() {}
 
     /** Why there is no room for a message that is on its way; null when there is. */
-    static ApiError check(StreamLeader leader, PublishCommand command, int size) {
-        AccountContext account = leader.account();
-        StreamMachine stream = leader.machine();
+    static ApiError check(StreamWriter writer, PublishCommand command, int size) {
+        AccountContext account = writer.account();
+        StreamMachine stream = writer.machine();
         Restriction restriction = account.restriction();
         if (restriction.blocksGrowth() && !DeleteMarkers.isMarker(stream, command)) {
             return Restrictions.error(restriction);
@@ -37,7 +37,13 @@ final class PublishLimits {
         if (limits != null && !granted && exceedsAccount(account, config, limits)) {
             return JsError.ACCOUNT_RESOURCES_EXCEEDED.of();
         }
-        return exceedsServer(account, stream, size) ? JsError.INSUFFICIENT_RESOURCES.of() : null;
+        if (exceedsServer(account, stream, size)) {
+            return JsError.INSUFFICIENT_RESOURCES.of();
+        }
+        // The message itself is charged already, as one that waits.
+        account.loopContext().settle();
+        ApiError noMemory = account.memoryRefusal(0);
+        return noMemory == null || DeleteMarkers.isMarker(stream, command) ? null : noMemory;
     }
 
     private static boolean exceedsAccount(AccountContext account, StreamConfig config, JetStreamLimits limits) {

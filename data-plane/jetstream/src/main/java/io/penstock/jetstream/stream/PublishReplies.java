@@ -2,6 +2,7 @@ package io.penstock.jetstream.stream;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.jetstream.state.BatchResult;
 import io.penstock.jetstream.state.PublishResult;
 import io.penstock.jetstream.state.StreamMachine;
@@ -20,6 +21,12 @@ final class PublishReplies {
     private final StreamMachine machine;
     private final PubAcks pubAcks;
     private final Republisher republisher;
+    private final Runnable recordLatency = this::recordLatency;
+
+    /** Publishes that were answered in this turn, and when the oldest of them arrived. */
+    private int answered;
+
+    private long oldestArrival;
 
     PublishReplies(AccountContext account, StreamMachine machine, String domain) {
         this.account = account;
@@ -43,12 +50,28 @@ final class PublishReplies {
     }
 
     void published(PublishCommand command, PublishResult result) {
+        timed(command.arrival(), 1);
         if (result.error != null) {
             refuse(command.reply(), result.error);
         } else if (wanted(command.reply())) {
             send(command.reply(), Headers.NONE, pubAcks.accepted(result.sequence, result.duplicate));
         }
         republish(command, result);
+    }
+
+    /** Counts publishes that have their outcome. All of one turn are recorded with the latency of the first. */
+    void timed(long arrival, int count) {
+        if (answered == 0) {
+            oldestArrival = arrival;
+            account.loopContext().defer(recordLatency);
+        }
+        answered += count;
+    }
+
+    private void recordLatency() {
+        LoopContext loop = account.loopContext();
+        loop.options().latencies().publish().record(loop.loop().steady() - oldestArrival, answered);
+        answered = 0;
     }
 
     void republish(PublishCommand command, PublishResult result) {
@@ -59,6 +82,7 @@ final class PublishReplies {
 
     /** An atomic batch was applied. */
     void committed(BatchCommit batch, BatchResult result) {
+        timed(batch.arrival(), 1);
         if (result.error() != null) {
             refuse(batch.reply(), result.error());
             return;

@@ -22,7 +22,7 @@ public final class StreamQuota {
         REFUSED
     }
 
-    private final StreamLeader stream;
+    private final StreamWriter stream;
 
     /** What {@link #key} and {@link #quota} were worked out from. */
     private JetStreamLimits limits;
@@ -38,7 +38,7 @@ public final class StreamQuota {
 
     private long waitingBytes;
 
-    StreamQuota(StreamLeader stream) {
+    StreamQuota(StreamWriter stream) {
         this.stream = stream;
     }
 

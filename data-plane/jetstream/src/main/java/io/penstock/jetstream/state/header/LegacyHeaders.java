@@ -18,8 +18,17 @@ public final class LegacyHeaders {
 
     /** Whether a header block has the same effect by these rules as by the present ones. When in doubt, false. */
     public static boolean agree(byte[] bytes, int offset, int length) {
+        return agreeWithout(0, bytes, offset, length);
+    }
+
+    /** Whether they {@link #agree} and name no atomic batch, in one pass. */
+    public static boolean agreeWithoutBatch(byte[] bytes, int offset, int length) {
+        return agreeWithout(HeaderField.BATCH_ID.bit, bytes, offset, length);
+    }
+
+    private static boolean agreeWithout(int excludedFields, byte[] bytes, int offset, int length) {
         int end = offset + length;
-        int seen = 0;
+        int seen = excludedFields;
         for (int line = nextLine(bytes, offset, end); line < end; ) {
             int next = nextLine(bytes, line, end);
             HeaderField field = HeaderField.at(bytes, line, next);

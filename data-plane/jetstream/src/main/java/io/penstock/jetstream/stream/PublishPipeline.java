@@ -1,0 +1,152 @@
+package io.penstock.jetstream.stream;
+
+import io.penstock.broker.internal.InboundMessage;
+import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.account.Interest;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.jetstream.ApiError;
+import java.util.function.Consumer;
+
+/**
+ * Takes what is published to one stream through its stages: ingest bound, duplicates of a move, pooled quota, batches,
+ * limits, and then the {@link StreamWriter}. Owned by the loop, but for {@link #receive}.
+ */
+final class PublishPipeline {
+
+    private final StreamWriter writer;
+    private final Ownership ownership;
+    private final GroupLoop loop;
+    private final StreamQuota quota;
+    private final OpenBatches batches;
+    private final FastBatches fastBatches;
+    private final Consumer<PublishCommand> publish = this::publish;
+
+    /** What the group before may have heard as well; null when there is no such group. */
+    private ForwardedPublishes arrival;
+
+    PublishPipeline(StreamWriter writer, Ownership ownership) {
+        this.writer = writer;
+        this.ownership = ownership;
+        this.loop = writer.group().loop();
+        this.quota = new StreamQuota(writer);
+        this.batches = new OpenBatches(writer, loop);
+        this.fastBatches = new FastBatches(writer, loop);
+    }
+
+    /** Takes a message; on the publisher's event loop. */
+    void receive(InboundMessage message) {
+        if (message.isHidden()) {
+            return;
+        }
+        PublishCommand command = command(message);
+        if (writer.ingest().admit(command.cost())) {
+            loop.execute(command);
+            writer.ingest().slowDown(message);
+        } else if (message.reply() != null) {
+            String reply = message.reply();
+            loop.execute(() -> writer.replies().overloaded(reply));
+        }
+    }
+
+    private PublishCommand command(InboundMessage message) {
+        return PublishCommand.of(writer, publish, message, loop.steady());
+    }
+
+    private void publish(PublishCommand command) {
+        if (ownership.state() == Ownership.State.DEPOSED || (command.met() && !takes(command))) {
+            command.drop();
+            return;
+        }
+        if (!quota.passes(command)) {
+            return;
+        }
+        if (ownership.moving()) {
+            ownership.park(command);
+        } else if (command.batch() != null) {
+            batches.take(command);
+        } else if (command.fast() != null) {
+            fastBatches.take(command);
+        } else {
+            publishAlone(command);
+        }
+    }
+
+    private void publishAlone(PublishCommand command) {
+        ApiError refused = PublishLimits.check(writer, command, command.cost());
+        if (refused == null) {
+            writer.write(command);
+        } else {
+            command.drop();
+            writer.refuse(command.reply(), refused);
+        }
+    }
+
+    /** Whether a message is to be taken that was published: it was not passed on by the group before already. */
+    private boolean takes(PublishCommand command) {
+        if (!ownership.heardElsewhere()) {
+            command.cameEarly();
+        }
+        return arrival == null || command.batch() != null || arrival.takes(command);
+    }
+
+    /** The stream is in this group from now on, and was in another. */
+    void arrived() {
+        if (arrival == null) {
+            arrival = new ForwardedPublishes(loop, this::endArrival);
+        }
+    }
+
+    void endArrival() {
+        if (arrival != null) {
+            arrival.close();
+            arrival = null;
+        }
+    }
+
+    /** The leader of the group before heard publishes. */
+    void passedOn(ByteReader messages) {
+        arrived();
+        arrival.passedOn(messages, this::command, this::takePassedOn);
+    }
+
+    private void takePassedOn(PublishCommand command) {
+        command.met();
+        if (!writer.ingest().admit(command.cost())) {
+            writer.replies().overloaded(command.reply());
+        } else if (Interest.covers(writer.machine().config().subjects(), command.subject())) {
+            publish(command);
+        } else {
+            // The group before had yet to learn that the stream takes other subjects by now.
+            command.missed();
+        }
+    }
+
+    void reconfigured() {
+        writer.replies().reconfigured();
+        if (!writer.machine().config().allowBatched()) {
+            fastBatches.clear();
+        }
+        if (!writer.machine().config().allowAtomic()) {
+            batches.clear();
+        }
+    }
+
+    void abandonBatches() {
+        batches.clear();
+        fastBatches.clear();
+    }
+
+    /** Runs this when what was published to the stream so far has its outcome. */
+    void afterPending(Runnable action) {
+        quota.afterWaiting(() -> writer.group().afterPending(writer.account().name(), action));
+    }
+
+    /** Messages that wait to be stored. */
+    long waiting() {
+        return writer.ingest().messages();
+    }
+
+    StreamQuota quota() {
+        return quota;
+    }
+}
