@@ -22,7 +22,7 @@ import org.agrona.collections.LongHashSet;
  */
 final class AssignmentRecords {
 
-    private final GroupContext engine;
+    private final GroupContext group;
     private final GroupStreams leaders;
     private final PendingRequests requests;
     private final AssignmentReplies replies;
@@ -37,13 +37,13 @@ final class AssignmentRecords {
 
     /** @param reconsider hears of an assignment that needs more than the record that was just applied */
     AssignmentRecords(
-            GroupContext engine,
+            GroupContext group,
             GroupStreams leaders,
             PendingRequests requests,
             AssignmentReplies replies,
             Consumer<StreamMachine> adopted,
             Consumer<StreamAssignment> reconsider) {
-        this.engine = engine;
+        this.group = group;
         this.leaders = leaders;
         this.requests = requests;
         this.replies = replies;
@@ -65,7 +65,7 @@ final class AssignmentRecords {
                 .varint(assignment.generation())
                 .varint(assignment.version())
                 .toBytes();
-        engine.propose(RecordType.ADOPT, stream.id(), body, new Waiter() {
+        group.propose(RecordType.ADOPT, stream.id(), body, new Waiter() {
             @Override
             public void applied(ApplyResult result) {
                 creating.remove(assignment.generation());
@@ -99,20 +99,20 @@ final class AssignmentRecords {
     }
 
     private void create(StreamAssignment assignment, byte[] body) {
-        if (engine.streams().incomplete()) {
+        if (group.streams().incomplete()) {
             // It may be one of those whose copy is on its way. Another replica is about to lead, and has them all.
             return;
         }
         if (!creating.add(assignment.generation())) {
             return;
         }
-        engine.propose(RecordType.STREAM_CREATE, 0, body, new Waiter() {
+        group.propose(RecordType.STREAM_CREATE, 0, body, new Waiter() {
             @Override
             public void applied(ApplyResult result) {
                 creating.remove(assignment.generation());
                 answer(assignment, result);
                 // Changed meanwhile: the version of now is what counts.
-                StreamAssignment now = engine.assignments().get(assignment.account(), assignment.stream());
+                StreamAssignment now = group.assignments().get(assignment.account(), assignment.stream());
                 if (now != null && now.version() > assignment.version()) {
                     reconsider.accept(now);
                 }
@@ -130,16 +130,16 @@ final class AssignmentRecords {
                 .block(JetStreamJson.write(assignment.config()))
                 .varint(assignment.version());
         DeferredCleanup.propose(
-                engine, stream, RecordType.STREAM_UPDATE, body.toBytes(), result -> answer(assignment, result));
+                group, stream, RecordType.STREAM_UPDATE, body.toBytes(), result -> answer(assignment, result));
     }
 
     private void answer(StreamAssignment assignment, ApplyResult result) {
         // Of a stream on its way, the group that still has it answers.
-        if (assignment.request() == null || !assignment.group().equals(engine.assignedName())) {
+        if (assignment.request() == null || !assignment.group().equals(group.assignedName())) {
             return;
         }
         requests.answered(assignment);
-        StreamMachine stream = engine.streams().byGeneration(assignment.generation());
+        StreamMachine stream = group.streams().byGeneration(assignment.generation());
         StreamLeader leader = stream == null ? null : leaders.led(stream.id());
 
         switch (result) {
@@ -147,7 +147,7 @@ final class AssignmentRecords {
             case null, default -> {
                 if (leader != null) {
                     replies.assigned(assignment, leader, null);
-                } else if (engine.leading()) {
+                } else if (group.leading()) {
                     replies.assigned(assignment, null, JsError.STREAM_NOT_FOUND.of());
                 }
             }
@@ -155,20 +155,20 @@ final class AssignmentRecords {
     }
 
     void remove(long generation) {
-        StreamMachine stream = engine.streams().byGeneration(generation);
+        StreamMachine stream = group.streams().byGeneration(generation);
         if (stream == null || !removing.add(generation)) {
             return;
         }
         String name = stream.config().name();
-        engine.propose(RecordType.STREAM_DELETE, stream.id(), new byte[0], new Waiter() {
+        group.propose(RecordType.STREAM_DELETE, stream.id(), new byte[0], new Waiter() {
             @Override
             public void applied(ApplyResult result) {
                 removing.remove(generation);
                 // It may be on its way here again.
-                StreamAssignment now = engine.assignments().get(stream.account(), name);
+                StreamAssignment now = group.assignments().get(stream.account(), name);
                 if (now != null
                         && now.generation() == generation
-                        && now.target().equals(engine.assignedName())) {
+                        && now.target().equals(group.assignedName())) {
                     reconsider.accept(now);
                 }
             }

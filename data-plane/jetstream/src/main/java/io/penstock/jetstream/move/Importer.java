@@ -52,17 +52,17 @@ final class Importer implements LeaderTask {
     }
 
     private final Lifecycle<State> life = new Lifecycle<>(State.NEW);
-    private final GroupContext engine;
+    private final GroupContext group;
     private final PeerRequests peers;
     private final StreamAssignment assignment;
     private final LeaderLocator source;
     private GroupLoop.Timer timer;
 
-    Importer(GroupContext engine, PeerRequests peers, StreamAssignment assignment) {
-        this.engine = engine;
+    Importer(GroupContext group, PeerRequests peers, StreamAssignment assignment) {
+        this.group = group;
         this.assignment = assignment;
         this.peers = peers;
-        this.source = new LeaderLocator(engine, peers);
+        this.source = new LeaderLocator(group, peers);
     }
 
     @Override
@@ -90,7 +90,7 @@ final class Importer implements LeaderTask {
 
     private void later(long nanos) {
         if (!life.is(State.STOPPED)) {
-            timer = engine.loop().schedule(nanos, this::step);
+            timer = group.loop().schedule(nanos, this::step);
         }
     }
 
@@ -98,13 +98,13 @@ final class Importer implements LeaderTask {
         if (life.is(State.STOPPED)) {
             return;
         }
-        StreamMachine stream = engine.streams().byGeneration(assignment.generation());
+        StreamMachine stream = group.streams().byGeneration(assignment.generation());
         if (stream == null) {
             later(PAUSE);
         } else if (stream.phase() == Phase.IMPORTING) {
             ask(PeerQuestion.Kind.MESSAGES, stream.store().state().lastSequence(), this::messages);
         } else {
-            engine.assignments()
+            group.assignments()
                     .moved(assignment.account(), assignment.stream(), assignment.generation(), assignment.version());
             later(REMINDER);
         }
@@ -118,7 +118,7 @@ final class Importer implements LeaderTask {
         String node = source.leader(assignment.group());
         byte[] request = question.encode(assignment.group(), assignment.generation(), number);
         var _ = peers.ask(node, request)
-                .whenComplete((bytes, failure) -> engine.loop().execute(() -> {
+                .whenComplete((bytes, failure) -> group.loop().execute(() -> {
                     if (life.is(State.STOPPED)) {
                         return;
                     }
@@ -173,12 +173,12 @@ final class Importer implements LeaderTask {
     }
 
     private void propose(RecordType type, byte[] body, Runnable next) {
-        StreamMachine stream = engine.streams().byGeneration(assignment.generation());
+        StreamMachine stream = group.streams().byGeneration(assignment.generation());
         if (stream == null) {
             later(PAUSE);
             return;
         }
-        engine.propose(type, stream.id(), body, new Waiter() {
+        group.propose(type, stream.id(), body, new Waiter() {
             @Override
             public void applied(ApplyResult result) {
                 if (life.is(State.STOPPED)) {
@@ -188,7 +188,7 @@ final class Importer implements LeaderTask {
                     LOG.error("stream {} cannot be moved: {}", assignment.stream(), refused.error());
                     later(REMINDER * 10);
                 } else {
-                    engine.loop().execute(next);
+                    group.loop().execute(next);
                 }
             }
 

@@ -66,7 +66,7 @@ public final class PublishForwarder implements Forwarder, LeaderTask {
     }
 
     private final Lifecycle<State> life = new Lifecycle<>(State.NEW);
-    private final GroupContext engine;
+    private final GroupContext group;
     private final PeerRequests peers;
     private final StreamLeader stream;
     private final List<String> subjects;
@@ -88,13 +88,13 @@ public final class PublishForwarder implements Forwarder, LeaderTask {
      * @param leave has the stream removed from this group
      */
     PublishForwarder(
-            GroupContext engine, PeerRequests peers, StreamLeader stream, List<String> subjects, Runnable leave) {
-        this.engine = engine;
+            GroupContext group, PeerRequests peers, StreamLeader stream, List<String> subjects, Runnable leave) {
+        this.group = group;
         this.stream = stream;
         this.subjects = subjects;
         this.generation = stream.machine().generation();
         this.peers = peers;
-        this.locator = new LeaderLocator(engine, peers);
+        this.locator = new LeaderLocator(group, peers);
         this.leave = leave;
     }
 
@@ -123,26 +123,26 @@ public final class PublishForwarder implements Forwarder, LeaderTask {
     }
 
     /** Where the stream is by now, empty when it is nowhere else. */
-    private String group() {
-        StreamAssignment now = engine.assignments().get(stream.account().name(), stream.name());
+    private String target() {
+        StreamAssignment now = group.assignments().get(stream.account().name(), stream.name());
         boolean elsewhere =
-                now != null && now.generation() == generation && !now.group().equals(engine.assignedName());
+                now != null && now.generation() == generation && !now.group().equals(group.assignedName());
         return elsewhere ? now.group() : "";
     }
 
     private void askWhetherItArrived() {
-        String group = group();
-        if (isOver() || group.isEmpty()) {
+        String target = target();
+        if (isOver() || target.isEmpty()) {
             return;
         }
-        byte[] question = PeerQuestion.Kind.ARRIVED.encode(group, generation, 0);
-        var _ = peers.ask(locator.leader(group), question)
-                .whenComplete((answer, failure) -> engine.loop().execute(() -> {
+        byte[] question = PeerQuestion.Kind.ARRIVED.encode(target, generation, 0);
+        var _ = peers.ask(locator.leader(target), question)
+                .whenComplete((answer, failure) -> group.loop().execute(() -> {
                     if (failure == null) {
                         arrived();
                     } else {
                         locator.wrong();
-                        var _ = engine.loop().schedule(PAUSE, this::askWhetherItArrived);
+                        var _ = group.loop().schedule(PAUSE, this::askWhetherItArrived);
                     }
                 }));
     }
@@ -153,7 +153,7 @@ public final class PublishForwarder implements Forwarder, LeaderTask {
         }
         life.transitionTo(State.FORWARDING);
         pass();
-        var _ = engine.loop().schedule(SETTLE, () -> {
+        var _ = group.loop().schedule(SETTLE, () -> {
             if (life.is(State.FORWARDING)) {
                 leave.run();
             }
@@ -176,7 +176,7 @@ public final class PublishForwarder implements Forwarder, LeaderTask {
     public void gone() {
         if (life.is(State.FORWARDING)) {
             life.transitionTo(State.LINGERING);
-            var _ = engine.loop().schedule(LINGER, () -> {
+            var _ = group.loop().schedule(LINGER, () -> {
                 if (!isOver()) {
                     life.transitionTo(State.ENDING);
                     pass();
@@ -199,19 +199,19 @@ public final class PublishForwarder implements Forwarder, LeaderTask {
         if (passing.isEmpty() && !life.is(State.ENDING)) {
             return;
         }
-        String group = group();
-        if (group.isEmpty()) {
+        String target = target();
+        if (target.isEmpty()) {
             // It was taken off the cluster meanwhile.
             stop();
             return;
         }
-        byte[] head = PeerQuestion.Kind.PASS_ON.encode(group, generation, 0);
+        byte[] head = PeerQuestion.Kind.PASS_ON.encode(target, generation, 0);
         ByteWriter out =
                 new ByteWriter(1024).raw(head, 0, head.length).bool(life.is(State.ENDING) && waiting.isEmpty());
         passing.forEach(message -> ForwardedPublishes.write(out, message));
         busy = true;
-        var _ = peers.ask(locator.leader(group), out.toBytes())
-                .whenComplete((answer, failure) -> engine.loop().execute(() -> answered(answer, failure)));
+        var _ = peers.ask(locator.leader(target), out.toBytes())
+                .whenComplete((answer, failure) -> group.loop().execute(() -> answered(answer, failure)));
     }
 
     private List<PublishCommand> next() {
@@ -233,10 +233,10 @@ public final class PublishForwarder implements Forwarder, LeaderTask {
         if (failure == null && answer.length > 0 && answer[0] != TAKEN) {
             // Surely not taken: whoever leads there now may take it.
             locator.wrong();
-            long now = engine.loop().steady();
+            long now = group.loop().steady();
             refusedSince = refusedSince < 0 ? now : refusedSince;
             if (now - refusedSince < PATIENCE) {
-                var _ = engine.loop().schedule(PAUSE, this::pass);
+                var _ = group.loop().schedule(PAUSE, this::pass);
                 return;
             }
         }

@@ -47,7 +47,7 @@ public final class Reconciler implements LeaderTask {
     }
 
     private final Lifecycle<State> life = new Lifecycle<>(State.PAUSED);
-    private final GroupContext engine;
+    private final GroupContext group;
     private final GroupStreams leaders;
     private final PendingRequests requests;
     private final AssignmentRecords records;
@@ -60,24 +60,24 @@ public final class Reconciler implements LeaderTask {
     private int leadership;
 
     public Reconciler(
-            GroupContext engine,
+            GroupContext group,
             GroupStreams leaders,
             PeerRequests peers,
             PendingRequests requests,
             AssignmentReplies replies,
             Predicate<StreamAssignment> accepts) {
-        this.engine = engine;
+        this.group = group;
         this.leaders = leaders;
-        this.moves = new Moves(engine, peers);
+        this.moves = new Moves(group, peers);
         this.requests = requests;
-        this.records = new AssignmentRecords(engine, leaders, requests, replies, this::arrived, this::assigned);
+        this.records = new AssignmentRecords(group, leaders, requests, replies, this::arrived, this::assigned);
         this.accepts = accepts;
     }
 
     /** A stream is in this group from now on: by its log, by what the metadata says, or out of a backup. */
     public void arrived(StreamMachine stream) {
         leaders.hold(stream);
-        if (engine.leading()) {
+        if (group.leading()) {
             lead(stream);
         }
     }
@@ -96,7 +96,7 @@ public final class Reconciler implements LeaderTask {
         }
         life.transitionTo(State.CATCHING_UP);
         all();
-        if (engine.clustered()) {
+        if (group.clustered()) {
             catchUp(leadership);
         }
     }
@@ -105,17 +105,17 @@ public final class Reconciler implements LeaderTask {
         if (asking != leadership) {
             return;
         }
-        engine.assignments().catchUp(current -> {
+        group.assignments().catchUp(current -> {
             if (asking != leadership) {
                 return;
             }
             if (current) {
                 life.transitionTo(State.CURRENT);
-                if (engine.leading()) {
+                if (group.leading()) {
                     all();
                 }
             } else {
-                var _ = engine.loop().schedule(PAUSE, () -> catchUp(asking));
+                var _ = group.loop().schedule(PAUSE, () -> catchUp(asking));
             }
         });
     }
@@ -140,7 +140,7 @@ public final class Reconciler implements LeaderTask {
 
     /** Whether a stream is at work in this group, by what the metadata says. */
     private boolean owns(StreamMachine stream) {
-        Assignments view = engine.assignments();
+        Assignments view = group.assignments();
         if (view == null) {
             return stream.phase() != Phase.IMPORTING;
         }
@@ -153,7 +153,7 @@ public final class Reconciler implements LeaderTask {
             // Made by an entry of the metadata this node has not heard of yet.
             return stream.generation() > view.appliedIndex() && stream.phase() == Phase.SERVING;
         }
-        return assignment.group().equals(engine.assignedName())
+        return assignment.group().equals(group.assignedName())
                 && stream.phase() != Phase.IMPORTING
                 && !outdated(assignment, stream);
     }
@@ -165,11 +165,11 @@ public final class Reconciler implements LeaderTask {
 
     /** Looks at every stream, as a new leader does. */
     public void all() {
-        Assignments view = engine.assignments();
+        Assignments view = group.assignments();
         if (view == null) {
             return;
         }
-        for (StreamMachine stream : new ArrayList<>(engine.streams().all())) {
+        for (StreamMachine stream : new ArrayList<>(group.streams().all())) {
             StreamAssignment assignment =
                     view.get(stream.account(), stream.config().name());
             boolean known = stream.generation() > view.origin() && stream.generation() <= view.appliedIndex();
@@ -180,21 +180,21 @@ public final class Reconciler implements LeaderTask {
             }
         }
         // Those that are on their way here are among them.
-        new ArrayList<>(view.inGroup(engine.assignedName())).forEach(this::assigned);
+        new ArrayList<>(view.inGroup(group.assignedName())).forEach(this::assigned);
     }
 
     public void assigned(StreamAssignment told) {
         StreamAssignment assignment = newest(told);
-        StreamMachine stream = engine.streams().byGeneration(assignment.generation());
+        StreamMachine stream = group.streams().byGeneration(assignment.generation());
         if (stream != null && outdated(assignment, stream)) {
             return;
         }
-        boolean comes = assignment.target().equals(engine.assignedName());
-        if ((comes || assignment.group().equals(engine.assignedName())) && !accepts.test(assignment)) {
+        boolean comes = assignment.target().equals(group.assignedName());
+        if ((comes || assignment.group().equals(group.assignedName())) && !accepts.test(assignment)) {
             return;
         }
         moves.stopStaleImport(assignment);
-        if (assignment.group().equals(engine.assignedName())) {
+        if (assignment.group().equals(group.assignedName())) {
             stays(assignment, stream);
         } else if (comes) {
             if (stream == null) {
@@ -225,9 +225,9 @@ public final class Reconciler implements LeaderTask {
 
     /** What the metadata says now, which may be more than it said when it told. */
     private StreamAssignment newest(StreamAssignment told) {
-        StreamAssignment now = engine.assignments().get(told.account(), told.stream());
+        StreamAssignment now = group.assignments().get(told.account(), told.stream());
         boolean newer = now != null && now.generation() == told.generation() && now.version() > told.version();
-        return requests.withRequest(newer ? now : told, engine.loop().steady());
+        return requests.withRequest(newer ? now : told, group.loop().steady());
     }
 
     private void stays(StreamAssignment assignment, StreamMachine stream) {
@@ -250,7 +250,7 @@ public final class Reconciler implements LeaderTask {
             // That move was called off or begins anew: the stream serves while it is copied.
 
             byte[] body = new ByteWriter(10).varint(assignment.version()).toBytes();
-            engine.propose(RecordType.UNFENCE, stream.id(), body, Waiter.NOBODY);
+            group.propose(RecordType.UNFENCE, stream.id(), body, Waiter.NOBODY);
         }
         if (stream.version() < assignment.version()) {
             records.update(stream, assignment);
@@ -264,10 +264,10 @@ public final class Reconciler implements LeaderTask {
 
     /** The stream of this assignment from before the node joined the cluster, or null. */
     private StreamMachine foundling(StreamAssignment assignment) {
-        if (engine.replicated()) {
+        if (group.replicated()) {
             return null;
         }
-        return engine.streams().all().stream()
+        return group.streams().all().stream()
                 .filter(s -> s.generation() == 0
                         && s.account().equals(assignment.account())
                         && s.config().equals(assignment.config()))

@@ -31,16 +31,16 @@ public final class GroupCopies implements Copies {
     /** Runs what waits for disk and network. */
     private final Executor background;
 
-    private final GroupContext engine;
+    private final GroupContext group;
     private final PeerRequests peers;
 
     public GroupCopies(
-            GroupContext engine,
+            GroupContext group,
             PeerRequests peers,
             StoreTransfer transfer,
             CheckpointParts parts,
             Executor background) {
-        this.engine = engine;
+        this.group = group;
         this.peers = peers;
         this.transfer = transfer;
         this.parts = parts;
@@ -51,9 +51,9 @@ public final class GroupCopies implements Copies {
 
     @Override
     public void fetch(long id, long index, StoreTransfer.Purpose purpose, BiConsumer<String, Exception> done) {
-        String leader = engine.log().leader();
-        if (leader.isEmpty() || engine.leading()) {
-            engine.loop().execute(() -> done.accept(null, new IOException("no other replica leads")));
+        String leader = group.log().leader();
+        if (leader.isEmpty() || group.leading()) {
+            group.loop().execute(() -> done.accept(null, new IOException("no other replica leads")));
             return;
         }
         background.execute(() -> {
@@ -66,7 +66,7 @@ public final class GroupCopies implements Copies {
             }
             String fetched = name;
             Exception cause = failure;
-            engine.loop().execute(() -> done.accept(fetched, cause));
+            group.loop().execute(() -> done.accept(fetched, cause));
         });
     }
 
@@ -88,7 +88,7 @@ public final class GroupCopies implements Copies {
 
         @Override
         public byte[] manifest() throws IOException {
-            return ask(PeerQuestion.Kind.DESCRIBE.encode(engine.name(), id, index));
+            return ask(PeerQuestion.Kind.DESCRIBE.encode(group.name(), id, index));
         }
 
         @Override
@@ -101,7 +101,7 @@ public final class GroupCopies implements Copies {
         }
 
         private byte[] read(String file, long offset) throws IOException {
-            byte[] answer = ask(PeerQuestion.Kind.READ.encode(engine.name(), id, offset, file));
+            byte[] answer = ask(PeerQuestion.Kind.READ.encode(group.name(), id, offset, file));
             if (answer.length == 0 || answer[0] != 1) {
                 throw new NoSuchFileException(file);
             }
@@ -110,7 +110,7 @@ public final class GroupCopies implements Copies {
 
         private byte[] ask(byte[] question) throws IOException {
             CompletableFuture<byte[]> answer = new CompletableFuture<>();
-            engine.loop().execute(() -> {
+            group.loop().execute(() -> {
                 var _ = peers.ask(leader, question).whenComplete((bytes, failure) -> {
                     if (failure == null) {
                         answer.complete(bytes);
@@ -172,10 +172,10 @@ public final class GroupCopies implements Copies {
 
     @Override
     public CompletionStage<byte[]> describe(long id, long index) {
-        if (engine.log().appliedIndex() < index) {
+        if (group.log().appliedIndex() < index) {
             return CompletableFuture.failedFuture(new IOException("not that far yet"));
         }
-        boolean known = engine.streams().get(id) != null;
+        boolean known = group.streams().get(id) != null;
         return parts.round()
                 .thenApplyAsync(
                         durable -> {

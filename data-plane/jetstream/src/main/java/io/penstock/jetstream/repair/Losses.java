@@ -55,7 +55,7 @@ public final class Losses {
         UNDECIDED
     }
 
-    private final GroupContext engine;
+    private final GroupContext group;
     private final PeerRequests peers;
     private final RepairCounts counts;
     private final Set<Suspect> suspects = new LinkedHashSet<>();
@@ -71,8 +71,8 @@ public final class Losses {
     /** From when on health may repeat failed reads, by the steady clock; null before the first time. */
     private Long nextReadRetry;
 
-    Losses(GroupContext engine, PeerRequests peers, RepairCounts counts) {
-        this.engine = engine;
+    Losses(GroupContext group, PeerRequests peers, RepairCounts counts) {
+        this.group = group;
         this.peers = peers;
         this.counts = counts;
     }
@@ -86,8 +86,8 @@ public final class Losses {
 
     /** Examines the next segment, if this node leads. */
     void step() {
-        suspects.removeIf(suspect -> engine.streams().get(suspect.stream) == null);
-        if (examining || suspects.isEmpty() || !engine.leading()) {
+        suspects.removeIf(suspect -> group.streams().get(suspect.stream) == null);
+        if (examining || suspects.isEmpty() || !group.leading()) {
             return;
         }
         if (timer != null) {
@@ -105,9 +105,9 @@ public final class Losses {
     }
 
     private void examine(Suspect suspect) {
-        StreamMachine stream = engine.streams().get(suspect.stream);
+        StreamMachine stream = group.streams().get(suspect.stream);
         List<Replica> others = others();
-        if (!engine.writable() || others.stream().anyMatch(Replica::offline)) {
+        if (!group.writable() || others.stream().anyMatch(Replica::offline)) {
             ended(suspect, Outcome.UNDECIDED);
             return;
         }
@@ -120,11 +120,11 @@ public final class Losses {
     }
 
     private List<Replica> others() {
-        if (!(engine.log() instanceof RaftGroup group)) {
+        if (!(group.log() instanceof RaftGroup raft)) {
             return List.of();
         }
-        String self = engine.options().serverName();
-        return group.replicas().stream()
+        String self = group.options().serverName();
+        return raft.replicas().stream()
                 .filter(r -> !r.leader() && !r.node().equals(self))
                 .toList();
     }
@@ -135,25 +135,25 @@ public final class Losses {
 
     /** Asks one replica after the other; each answers with those of the sequences that it cannot read either. */
     private void confirm(Suspect suspect, byte[] sequences, List<String> nodes, int asked) {
-        if (sequences.length == 0 || !engine.leading() || !nodes.containsAll(names(others()))) {
+        if (sequences.length == 0 || !group.leading() || !nodes.containsAll(names(others()))) {
             ended(suspect, Outcome.UNDECIDED);
         } else if (asked == nodes.size()) {
             propose(suspect, sequences);
         } else {
-            byte[] head = PeerQuestion.Kind.DAMAGED.encode(engine.name(), suspect.stream, 0);
+            byte[] head = PeerQuestion.Kind.DAMAGED.encode(group.name(), suspect.stream, 0);
             byte[] question = new ByteWriter(head.length + sequences.length)
                     .raw(head, 0, head.length)
                     .raw(sequences, 0, sequences.length)
                     .toBytes();
             var _ = peers.ask(nodes.get(asked), question)
-                    .whenComplete((answer, failure) -> engine.loop()
+                    .whenComplete((answer, failure) -> group.loop()
                             .execute(() -> confirm(suspect, failure == null ? answer : new byte[0], nodes, asked + 1)));
         }
     }
 
     /** A replica's answer to the leader: which of these messages are damaged here. */
     public CompletionStage<byte[]> answer(long id, ByteReader sequences) {
-        StreamMachine stream = engine.streams().get(id);
+        StreamMachine stream = group.streams().get(id);
         LongStream.Builder damaged = LongStream.builder();
         try {
             while (stream != null && sequences.hasMore()) {
@@ -175,7 +175,7 @@ public final class Losses {
     }
 
     private void propose(Suspect suspect, byte[] sequences) {
-        engine.propose(RecordType.MESSAGES_LOST, suspect.stream, sequences, new Waiter() {
+        group.propose(RecordType.MESSAGES_LOST, suspect.stream, sequences, new Waiter() {
             @Override
             public void applied(ApplyResult result) {
                 ended(suspect, result == ApplyResult.Status.DONE ? Outcome.RECORDED : Outcome.UNDECIDED);
@@ -195,40 +195,40 @@ public final class Losses {
             // Behind the others, so that each gets its turn.
             suspects.add(suspect);
         }
-        timer = engine.loop().schedule(outcome == Outcome.UNDECIDED ? RETRY_NANOS : 0, this::step);
+        timer = group.loop().schedule(outcome == Outcome.UNDECIDED ? RETRY_NANOS : 0, this::step);
     }
 
     /** Messages were removed as lost; on every replica. */
     void recorded(StreamMachine stream, long[] sequences) {
-        lostAt.put(stream.id(), engine.loop().steady());
+        lostAt.put(stream.id(), group.loop().steady());
         LOG.error(
                 "stream {} has lost {} damaged messages between sequences {} and {}; consumers go on without them",
                 stream.name(),
                 sequences.length,
                 sequences[0],
                 sequences[sequences.length - 1]);
-        if (engine.leading()) {
+        if (group.leading()) {
             counts.lost.add(sequences.length);
         }
     }
 
     /** What health reports about read errors on this node and about damage in the streams led here, or null. */
     public String problem() {
-        long now = engine.loop().steady();
+        long now = group.loop().steady();
         lostAt.values().removeIf(at -> now - at > REPORT_NANOS);
         String unreadable = readFailure(now);
-        if (unreadable != null || !engine.leading()) {
+        if (unreadable != null || !group.leading()) {
             return unreadable;
         }
         for (long id : lostAt.keySet()) {
-            StreamMachine stream = engine.streams().get(id);
+            StreamMachine stream = group.streams().get(id);
             if (stream != null && stream.lost().count() > 0) {
                 return describe(stream) + " has lost " + stream.lost().count()
                         + " messages to damage in storage; its info lists them";
             }
         }
         for (Suspect suspect : suspects) {
-            StreamMachine stream = engine.streams().get(suspect.stream);
+            StreamMachine stream = group.streams().get(suspect.stream);
             if (stream != null) {
                 return describe(stream) + " has damage in storage that is not repaired yet";
             }
@@ -239,10 +239,10 @@ public final class Losses {
     /** Repeats failed reads, so that health recovers without a client; not at every probe, as a failing disk is slow. */
     private String readFailure(long now) {
         boolean due = nextReadRetry == null || now - nextReadRetry >= 0;
-        for (StreamMachine stream : engine.streams().all()) {
+        for (StreamMachine stream : group.streams().all()) {
             if (due && stream.store().readFailure() != null) {
                 stream.store().retryFailedReads();
-                nextReadRetry = engine.loop().steady() + RETRY_NANOS;
+                nextReadRetry = group.loop().steady() + RETRY_NANOS;
             }
             String failure = stream.store().readFailure();
             if (failure != null) {

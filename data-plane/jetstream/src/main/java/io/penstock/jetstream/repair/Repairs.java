@@ -59,7 +59,7 @@ public final class Repairs {
         }
     }
 
-    private final GroupContext engine;
+    private final GroupContext group;
     private final PeerRequests peers;
     private final RepairCounts counts;
 
@@ -79,13 +79,13 @@ public final class Repairs {
     /** The stream that is being fetched. */
     private long fetching;
 
-    public Repairs(GroupContext engine, PeerRequests peers, RepairCounts counts, Consumer<StreamMachine> changed) {
-        this.engine = engine;
+    public Repairs(GroupContext group, PeerRequests peers, RepairCounts counts, Consumer<StreamMachine> changed) {
+        this.group = group;
         this.peers = peers;
         this.counts = counts;
         this.changed = changed;
-        this.succession = new Succession(engine, peers, counts, () -> copies);
-        this.losses = new Losses(engine, peers, counts);
+        this.succession = new Succession(group, peers, counts, () -> copies);
+        this.losses = new Losses(group, peers, counts);
     }
 
     public Losses losses() {
@@ -94,7 +94,7 @@ public final class Repairs {
 
     /** A segment of a stream is damaged here. */
     public void damaged(long id, String file, String detail) {
-        if (engine.streams().get(id) == null) {
+        if (group.streams().get(id) == null) {
             return;
         }
         counts.damaged.increment();
@@ -119,7 +119,7 @@ public final class Repairs {
     /** The role changed. */
     public void roleChanged() {
         succession.forget();
-        engine.loop().execute(losses::step);
+        group.loop().execute(losses::step);
         wanted.values().forEach(need -> need.pause = 0);
         go();
     }
@@ -132,12 +132,12 @@ public final class Repairs {
     /** A stream is to be fetched from another replica. */
     public void want(long id, Purpose purpose, String reason) {
         Need need = wanted.get(id);
-        if (!engine.replicated() || (need != null && (need.purpose == Purpose.REPLACE || purpose == Purpose.MEND))) {
+        if (!group.replicated() || (need != null && (need.purpose == Purpose.REPLACE || purpose == Purpose.MEND))) {
             return;
         }
         wanted.put(id, new Need(purpose, reason));
-        LOG.error("group {}: stream {} needs a copy from another replica: {}", engine.name(), id, reason);
-        changed.accept(engine.streams().get(id));
+        LOG.error("group {}: stream {} needs a copy from another replica: {}", group.name(), id, reason);
+        changed.accept(group.streams().get(id));
         go();
     }
 
@@ -158,17 +158,17 @@ public final class Repairs {
         if (need == null || need.purpose != Purpose.MEND) {
             return false;
         }
-        if (!engine.streams().resume(id)) {
-            need.purpose = engine.streams().repairing(id) ? Purpose.REPLACE : need.purpose;
+        if (!group.streams().resume(id)) {
+            need.purpose = group.streams().repairing(id) ? Purpose.REPLACE : need.purpose;
             return false;
         }
-        changed.accept(engine.streams().get(id));
+        changed.accept(group.streams().get(id));
         return true;
     }
 
     private void later() {
         if (retry == null) {
-            retry = engine.loop().schedule(RETRY_PAUSE, () -> {
+            retry = group.loop().schedule(RETRY_PAUSE, () -> {
                 retry = null;
                 go();
             });
@@ -177,18 +177,18 @@ public final class Repairs {
 
     /** Takes the next step, and looks again later, while a stream is wanted. */
     private void go() {
-        StreamSet streams = engine.streams();
+        StreamSet streams = group.streams();
         wanted.entrySet().removeIf(e -> e.getValue().purpose == Purpose.MEND && streams.get(e.getKey()) == null);
-        if (wanted.isEmpty() || engine.isStopped()) {
+        if (wanted.isEmpty() || group.isStopped()) {
             return;
         }
         later();
-        if (engine.leading()) {
+        if (group.leading()) {
             stepAside();
         } else if (life.is(State.IDLE)
                 && copies != null
-                && !engine.log().leader().isEmpty()) {
-            long now = engine.loop().steady();
+                && !group.log().leader().isEmpty()) {
+            long now = group.loop().steady();
             wanted.entrySet().stream()
                     .filter(e -> e.getValue().pause == 0 || now - e.getValue().triedAt >= e.getValue().pause)
                     .findFirst()
@@ -197,11 +197,11 @@ public final class Repairs {
     }
 
     private void stepAside() {
-        if (engine.log() instanceof RaftGroup group) {
+        if (group.log() instanceof RaftGroup raft) {
             if (wanted.values().stream().allMatch(need -> need.purpose == Purpose.MEND)) {
-                succession.look(group, wanted.keySet());
+                succession.look(raft, wanted.keySet());
             } else {
-                succession.handOn(group, "");
+                succession.handOn(raft, "");
             }
         }
     }
@@ -209,9 +209,9 @@ public final class Repairs {
     private void fetch(long id, Purpose purpose) {
         life.transitionTo(State.FETCHING);
         fetching = id;
-        engine.streams().beginRepair(id);
-        changed.accept(engine.streams().get(id));
-        copies.fetch(id, engine.log().appliedIndex(), purpose, (name, failure) -> arrived(id, name, failure));
+        group.streams().beginRepair(id);
+        changed.accept(group.streams().get(id));
+        copies.fetch(id, group.log().appliedIndex(), purpose, (name, failure) -> arrived(id, name, failure));
     }
 
     private void arrived(long id, String name, Exception failure) {
@@ -219,41 +219,41 @@ public final class Repairs {
         life.transitionTo(State.IDLE);
         Need need = wanted.get(id);
         // Without a backlog the stream was deleted meanwhile, or all were replaced.
-        if (engine.isStopped() || need == null || overtaken || !engine.streams().repairing(id)) {
+        if (group.isStopped() || need == null || overtaken || !group.streams().repairing(id)) {
             return;
         }
         if (failure instanceof NoSuchFileException) {
-            LOG.info("group {}: stream {} is gone at the leader, no copy is needed", engine.name(), id);
-            engine.streams().giveUpRepair(id);
+            LOG.info("group {}: stream {} is gone at the leader, no copy is needed", group.name(), id);
+            group.streams().giveUpRepair(id);
             wanted.remove(id);
             go();
             return;
         }
-        if (failure != null || engine.streams().overflown(id)) {
+        if (failure != null || group.streams().overflown(id)) {
             LOG.warn(
                     "group {}: no copy of stream {} yet: {}",
-                    engine.name(),
+                    group.name(),
                     id,
                     failure == null ? "too much came meanwhile" : failure.toString());
             if (resume(id) && failure instanceof DamagedCopyException) {
                 need.pause = Math.clamp(need.pause * 2, RETRY_PAUSE, LONGEST_RETRY_PAUSE);
-                need.triedAt = engine.loop().steady();
+                need.triedAt = group.loop().steady();
             }
             // Another stream first, if there is one.
             wanted.putLast(id, need);
             return;
         }
         try {
-            engine.streams().closeForRepair(id);
+            group.streams().closeForRepair(id);
             copies.install(name);
-            if (!engine.streams().finishRepair(id)) {
+            if (!group.streams().finishRepair(id)) {
                 throw new IOException("the copy cannot be opened");
             }
             wanted.remove(id);
             counts.repaired.increment();
-            LOG.info("group {}: stream {} is whole again; before: {}", engine.name(), id, need.reason);
+            LOG.info("group {}: stream {} is whole again; before: {}", group.name(), id, need.reason);
         } catch (IOException | RuntimeException e) {
-            LOG.error("group {}: the copy of stream {} cannot be put in place", engine.name(), id, e);
+            LOG.error("group {}: the copy of stream {} cannot be put in place", group.name(), id, e);
             need.purpose = Purpose.REPLACE;
             return;
         }

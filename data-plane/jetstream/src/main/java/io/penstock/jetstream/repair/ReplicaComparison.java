@@ -63,7 +63,7 @@ public final class ReplicaComparison implements LeaderTask {
     }
 
     private final Lifecycle<State> life = new Lifecycle<>(State.PAUSED);
-    private final GroupContext engine;
+    private final GroupContext group;
     private final PeerRequests peers;
     private final RepairCounts counts;
     private final LongConsumer differs;
@@ -72,8 +72,8 @@ public final class ReplicaComparison implements LeaderTask {
     private long next;
 
     /** @param differs hears the id of a stream in which this node differs from the majority */
-    public ReplicaComparison(GroupContext engine, PeerRequests peers, RepairCounts counts, LongConsumer differs) {
-        this.engine = engine;
+    public ReplicaComparison(GroupContext group, PeerRequests peers, RepairCounts counts, LongConsumer differs) {
+        this.group = group;
         this.peers = peers;
         this.counts = counts;
         this.differs = differs;
@@ -85,8 +85,8 @@ public final class ReplicaComparison implements LeaderTask {
             return;
         }
         life.transitionTo(State.WAITING);
-        if (engine.replicated()) {
-            timer = engine.loop().schedule(CHECK_PAUSE, this::check);
+        if (group.replicated()) {
+            timer = group.loop().schedule(CHECK_PAUSE, this::check);
         }
     }
 
@@ -131,22 +131,22 @@ public final class ReplicaComparison implements LeaderTask {
     /** Has the replicas compare some streams now. */
     public void check() {
         cancelTimer();
-        if (!engine.leading() || !isActive()) {
+        if (!group.leading() || !isActive()) {
             return;
         }
-        timer = engine.loop().schedule(CHECK_PAUSE, this::check);
-        if (!life.is(State.WAITING) || engine.streams().all().isEmpty()) {
+        timer = group.loop().schedule(CHECK_PAUSE, this::check);
+        if (!life.is(State.WAITING) || group.streams().all().isEmpty()) {
             return;
         }
         life.transitionTo(State.CHECKING);
         byte[] body = new ByteWriter(24).varint(next).varint(STREAMS_AT_ONCE).toBytes();
-        engine.propose(RecordType.CHECK, 0, body, new Waiter() {
+        group.propose(RecordType.CHECK, 0, body, new Waiter() {
             @Override
             public void applied(ApplyResult result) {
                 checkEnded();
                 if (result instanceof CheckResult mine) {
                     next = mine.next();
-                    engine.loop().schedule(ANSWER_PAUSE, () -> compare(mine));
+                    group.loop().schedule(ANSWER_PAUSE, () -> compare(mine));
                 }
             }
 
@@ -177,25 +177,25 @@ public final class ReplicaComparison implements LeaderTask {
     }
 
     private void compare(CheckResult mine) {
-        if (!engine.leading() || !(engine.log() instanceof RaftGroup group)) {
+        if (!group.leading() || !(group.log() instanceof RaftGroup raft)) {
             return;
         }
         Map<String, Map<Long, Long>> answers = new HashMap<>();
-        answers.put(engine.options().serverName(), mine.digests());
-        List<String> others = group.replicas().stream()
-                .filter(r -> !r.node().equals(engine.options().serverName()) && !r.offline())
+        answers.put(group.options().serverName(), mine.digests());
+        List<String> others = raft.replicas().stream()
+                .filter(r -> !r.node().equals(group.options().serverName()) && !r.offline())
                 .map(Replica::node)
                 .toList();
         int[] open = {others.size()};
         for (String node : others) {
-            byte[] question = PeerQuestion.Kind.CHECKED.encode(engine.name(), 0, mine.index());
+            byte[] question = PeerQuestion.Kind.CHECKED.encode(group.name(), 0, mine.index());
             var _ = peers.ask(node, question)
-                    .whenComplete((bytes, failure) -> engine.loop().execute(() -> {
+                    .whenComplete((bytes, failure) -> group.loop().execute(() -> {
                         if (failure == null) {
                             answers.put(node, decode(bytes));
                         }
                         if (--open[0] == 0) {
-                            judge(answers, group.replicas().size());
+                            judge(answers, raft.replicas().size());
                         }
                     }));
         }
@@ -212,14 +212,14 @@ public final class ReplicaComparison implements LeaderTask {
 
     /** Finds who differs from the majority, stream by stream, and has it repaired. */
     private void judge(Map<String, Map<Long, Long>> answers, int replicas) {
-        if (!engine.leading()) {
+        if (!group.leading()) {
             return;
         }
         TreeSet<Long> ids = new TreeSet<>();
         answers.values().forEach(digests -> ids.addAll(digests.keySet()));
         for (long id : ids) {
             // One that was deleted meanwhile may be missing where the log is applied again after a restart.
-            if (engine.streams().get(id) != null) {
+            if (group.streams().get(id) != null) {
                 judge(id, answers, replicas);
             }
         }
@@ -239,7 +239,7 @@ public final class ReplicaComparison implements LeaderTask {
                 .orElse(MISSING);
         if (majority == MISSING) {
             counts.undecided.increment();
-            LOG.error("group {}: replicas differ in stream {} and none has a majority", engine.name(), id);
+            LOG.error("group {}: replicas differ in stream {} and none has a majority", group.name(), id);
             return;
         }
         answers.forEach((node, digests) -> {
@@ -252,11 +252,11 @@ public final class ReplicaComparison implements LeaderTask {
     }
 
     private void order(String node, long id) {
-        LOG.error("group {}: the replica at {} differs in stream {}; it fetches a copy", engine.name(), node, id);
-        if (node.equals(engine.options().serverName())) {
+        LOG.error("group {}: the replica at {} differs in stream {}; it fetches a copy", group.name(), node, id);
+        if (node.equals(group.options().serverName())) {
             differs.accept(id);
         } else {
-            var _ = peers.ask(node, PeerQuestion.Kind.REPAIR.encode(engine.name(), id, 0));
+            var _ = peers.ask(node, PeerQuestion.Kind.REPAIR.encode(group.name(), id, 0));
         }
     }
 }

@@ -44,15 +44,15 @@ public final class Succession {
         }
     }
 
-    private final GroupContext engine;
+    private final GroupContext group;
     private final PeerRequests peers;
     private final RepairCounts counts;
     private final Supplier<Copies> copying;
     private final Map<Long, Search> searches = new HashMap<>();
     private boolean asking;
 
-    Succession(GroupContext engine, PeerRequests peers, RepairCounts counts, Supplier<Copies> copying) {
-        this.engine = engine;
+    Succession(GroupContext group, PeerRequests peers, RepairCounts counts, Supplier<Copies> copying) {
+        this.group = group;
         this.peers = peers;
         this.counts = counts;
         this.copying = copying;
@@ -74,42 +74,42 @@ public final class Succession {
     }
 
     /** Looks once; to be called again and again while this node leads with these streams damaged. */
-    void look(RaftGroup group, Set<Long> damaged) {
+    void look(RaftGroup raft, Set<Long> damaged) {
         searches.keySet().retainAll(damaged);
-        damaged.forEach(id -> searches.putIfAbsent(id, new Search(engine.loop().steady())));
+        damaged.forEach(id -> searches.putIfAbsent(id, new Search(group.loop().steady())));
         if (asking || damaged.isEmpty()) {
             return;
         }
-        List<String> others = group.replicas().stream()
+        List<String> others = raft.replicas().stream()
                 .filter(r -> r.voter() && r.current() && !r.offline() && !r.leader())
                 .map(Replica::node)
                 .toList();
         Map<String, Set<Long>> answers = new TreeMap<>();
         if (others.isEmpty()) {
-            judge(group, answers);
+            judge(raft, answers);
             return;
         }
         asking = true;
         int[] open = {others.size()};
         for (String node : others) {
-            var _ = peers.ask(node, PeerQuestion.Kind.WANTED.encode(engine.name(), 0, 0))
-                    .whenComplete((bytes, failure) -> engine.loop().execute(() -> {
+            var _ = peers.ask(node, PeerQuestion.Kind.WANTED.encode(group.name(), 0, 0))
+                    .whenComplete((bytes, failure) -> group.loop().execute(() -> {
                         if (failure == null) {
                             answers.put(node, decode(bytes));
                         }
                         if (--open[0] == 0) {
                             asking = false;
-                            judge(group, answers);
+                            judge(raft, answers);
                         }
                     }));
         }
     }
 
-    private void judge(RaftGroup group, Map<String, Set<Long>> answers) {
-        if (!engine.leading() || searches.isEmpty()) {
+    private void judge(RaftGroup raft, Map<String, Set<Long>> answers) {
+        if (!group.leading() || searches.isEmpty()) {
             return;
         }
-        long now = engine.loop().steady();
+        long now = group.loop().steady();
         // One that is damaged elsewhere would hand on in its turn before this one is mended: it is mended first.
         String successor = without(answers, null);
         for (Map.Entry<Long, Search> each : searches.entrySet()) {
@@ -125,7 +125,7 @@ public final class Succession {
         }
         publish();
         if (successor != null) {
-            handOn(group, successor);
+            handOn(raft, successor);
         }
     }
 
@@ -144,15 +144,15 @@ public final class Succession {
         LOG.error(
                 "group {}: stream {} is damaged and no replica at hand is sound; bring back one that is away, or"
                         + " remove its node. Until then consumers and moves wait at the messages that cannot be read",
-                engine.name(),
-                engine.streams().get(id) == null ? id : engine.streams().get(id).name());
+                group.name(),
+                group.streams().get(id) == null ? id : group.streams().get(id).name());
     }
 
     /** Lets a node lead; whoever ranks first for the empty name. */
-    void handOn(RaftGroup group, String node) {
-        LOG.warn("group {}: another replica is to lead while this one is mended", engine.name());
-        var _ = group.transferLeadership(node).exceptionally(failure -> {
-            LOG.warn("group {}: no other replica leads yet: {}", engine.name(), failure.getMessage());
+    void handOn(RaftGroup raft, String node) {
+        LOG.warn("group {}: another replica is to lead while this one is mended", group.name());
+        var _ = raft.transferLeadership(node).exceptionally(failure -> {
+            LOG.warn("group {}: no other replica leads yet: {}", group.name(), failure.getMessage());
             return null;
         });
     }

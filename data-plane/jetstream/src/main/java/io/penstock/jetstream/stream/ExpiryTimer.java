@@ -25,15 +25,15 @@ final class ExpiryTimer {
     private static final int BACKLOG_WITH_CONSUMERS = 10_000;
 
     private final ExpiryCheck check;
-    private final GroupContext engine;
+    private final GroupContext group;
     private final StreamMachine machine;
     private boolean running;
     private boolean purging;
     private GroupLoop.Timer timer;
     private long timerAt = Long.MAX_VALUE;
 
-    ExpiryTimer(GroupContext engine, StreamMachine machine) {
-        this.engine = engine;
+    ExpiryTimer(GroupContext group, StreamMachine machine) {
+        this.group = group;
         this.machine = machine;
         this.check = new ExpiryCheck(machine);
     }
@@ -73,10 +73,10 @@ final class ExpiryTimer {
         cancel();
         timerAt = at;
         // Not for longer: the wall clock may be set right meanwhile.
-        long left = at - engine.loop().now();
+        long left = at - group.loop().now();
         timer = left > LONGEST_WAIT
-                ? engine.loop().schedule(LONGEST_WAIT, this::expired)
-                : engine.loop().schedule(Math.max(PAUSE, left), this::expire);
+                ? group.loop().schedule(LONGEST_WAIT, this::expired)
+                : group.loop().schedule(Math.max(PAUSE, left), this::expire);
     }
 
     private void cancel() {
@@ -100,7 +100,7 @@ final class ExpiryTimer {
         try {
             StreamStore store = machine.store();
             int slice = PurgeRecord.slice(store);
-            long firstAlive = store.sequenceAt(engine.loop().now() - config.maxAge());
+            long firstAlive = store.sequenceAt(group.loop().now() - config.maxAge());
             int least = purging || machine.consumers().isEmpty() ? slice : BACKLOG_WITH_CONSUMERS;
             return store.sliceEnd(1, least) + 1 < firstAlive ? store.sliceEnd(1, slice) : 0;
         } catch (StorageException e) {
@@ -112,7 +112,7 @@ final class ExpiryTimer {
     private void purged(ApplyResult result) {
         if (running && !(result instanceof ApplyResult.Refused)) {
             cancel();
-            timer = engine.loop().schedule(0, this::expire);
+            timer = group.loop().schedule(0, this::expire);
             timerAt = 0;
         }
     }
@@ -121,16 +121,16 @@ final class ExpiryTimer {
         long sliceEnd = backlogSliceEnd();
         purging = sliceEnd > 0;
         if (purging) {
-            new PurgeRecord(SubjectFilter.ALL, sliceEnd + 1, 0, 0).propose(engine, machine, this::purged);
+            new PurgeRecord(SubjectFilter.ALL, sliceEnd + 1, 0, 0).propose(group, machine, this::purged);
         } else if (machine.isVolatile()) {
-            machine.expire(engine.loop().now());
+            machine.expire(group.loop().now());
             expired();
-        } else if (engine.replicated() && !check.passes(engine.loop().now())) {
-            timer = engine.loop().schedule(DAMAGE_PAUSE, this::expired);
+        } else if (group.replicated() && !check.passes(group.loop().now())) {
+            timer = group.loop().schedule(DAMAGE_PAUSE, this::expired);
         } else {
             // The timer stays set until the tick is applied: one tick at a time.
             RecordType tick = machine.config().subjectDeleteMarkerTtl() > 0 ? RecordType.TICK_V2 : RecordType.TICK;
-            engine.propose(tick, machine.id(), new byte[0], result -> {
+            group.propose(tick, machine.id(), new byte[0], result -> {
                 // While the log takes nothing, nothing expires; a tick without outcome is seen to by resync.
                 if (!(result instanceof ApplyResult.Refused)) {
                     expired();

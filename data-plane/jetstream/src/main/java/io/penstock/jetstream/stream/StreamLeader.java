@@ -29,7 +29,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class StreamLeader implements StreamEvents {
 
-    private final GroupContext engine;
+    private final GroupContext group;
     private final ConsumerGroup consumerGroup;
     private final AccountContext account;
     private final Listener listener;
@@ -64,17 +64,17 @@ public final class StreamLeader implements StreamEvents {
             Listener listener) {
         this.consumerGroup = consumerGroup;
         this.listener = listener;
-        this.engine = consumerGroup.context();
+        this.group = consumerGroup.context();
         this.account = account;
         this.machine = machine;
-        this.since = engine.loop().steady();
+        this.since = group.loop().steady();
         this.usage = new StreamUsage(account, machine);
         this.ownership = new Ownership(machine.phase());
         this.publishes =
-                new PublishPipeline(new StreamWriter(engine, account, machine, admission, ownership), ownership);
+                new PublishPipeline(new StreamWriter(group, account, machine, admission, ownership), ownership);
         this.subscriptions = new StreamSubscriptions(account, requests, publishes::receive);
-        this.expiry = new ExpiryTimer(engine, machine);
-        this.cleanup = new DeferredCleanup(engine, machine);
+        this.expiry = new ExpiryTimer(group, machine);
+        this.cleanup = new DeferredCleanup(group, machine);
         this.consumers =
                 new LedConsumers(consumerGroup, account, machine, () -> ownership.state() != Ownership.State.OWNED);
         machine.listen(this);
@@ -82,7 +82,7 @@ public final class StreamLeader implements StreamEvents {
     }
 
     private void changed() {
-        engine.streams().storedBytes().changed(machine);
+        group.streams().storedBytes().changed(machine);
         usage.changed();
     }
 
@@ -98,14 +98,14 @@ public final class StreamLeader implements StreamEvents {
 
     /** Tells the account that this node leads a replicated stream and its consumers. */
     void announce() {
-        if (engine.replicated() && engine.log() instanceof RaftGroup log) {
+        if (group.replicated() && group.log() instanceof RaftGroup log) {
             account.advisories().leaderElected(name(), log.replicas());
             consumers.announce(this::announce);
         }
     }
 
     private void announce(String consumer) {
-        if (engine.replicated() && engine.log() instanceof RaftGroup log) {
+        if (group.replicated() && group.log() instanceof RaftGroup log) {
             account.advisories().leaderElected(name(), consumer, log.replicas());
         }
     }
@@ -194,7 +194,7 @@ public final class StreamLeader implements StreamEvents {
     public void fence(long version, CompletableFuture<byte[]> done) {
         ownership.fence();
         consumers.logProgress();
-        engine.propose(
+        group.propose(
                 RecordType.FENCE,
                 machine.id(),
                 new ByteWriter(10).varint(version).toBytes(),
@@ -358,7 +358,7 @@ public final class StreamLeader implements StreamEvents {
     }
 
     public GroupContext group() {
-        return engine;
+        return group;
     }
 
     /** Messages that wait to be stored. */

@@ -16,13 +16,13 @@ final class StreamReplica implements StreamEvents {
     /** The queue group in which all replicas of a stream take direct gets. */
     private static final String QUEUE = "_sys_";
 
-    private final GroupContext engine;
+    private final GroupContext group;
     private final AccountStreams account;
     private final StreamMachine machine;
     private final List<InternalSubscription> subscriptions = new ArrayList<>();
 
-    StreamReplica(GroupContext engine, AccountStreams account, StreamMachine machine) {
-        this.engine = engine;
+    StreamReplica(GroupContext group, AccountStreams account, StreamMachine machine) {
+        this.group = group;
         this.account = account;
         this.machine = machine;
         account.hold(this);
@@ -47,7 +47,7 @@ final class StreamReplica implements StreamEvents {
 
     /** Whether what is held here is whole, and close to the leader's. */
     boolean readable() {
-        return engine.current() && machine.failure() == null && machine.phase() != Phase.IMPORTING;
+        return group.current() && machine.failure() == null && machine.phase() != Phase.IMPORTING;
     }
 
     /**
@@ -70,7 +70,7 @@ final class StreamReplica implements StreamEvents {
 
     private void show(boolean readable) {
         account.directory()
-                .readable(machine.config().name(), this, engine.loopContext().index(), readable);
+                .readable(machine.config().name(), this, group.loopContext().index(), readable);
     }
 
     private void unsubscribe() {
@@ -90,6 +90,6 @@ final class StreamReplica implements StreamEvents {
     }
 
     GroupContext group() {
-        return engine;
+        return group;
     }
 }

@@ -15,19 +15,19 @@ import java.util.ArrayDeque;
 public final class WriteAdmission {
     private static final long LOOK_NANOS = 20_000_000L;
 
-    private final GroupContext engine;
+    private final GroupContext group;
     private final DiskSpace room;
     private final ArrayDeque<Incoming> waiting = new ArrayDeque<>();
 
-    WriteAdmission(GroupContext engine) {
-        this.engine = engine;
-        this.room = engine.room();
+    WriteAdmission(GroupContext group) {
+        this.group = group;
+        this.room = group.room();
     }
 
     /** Puts a message into the log, now or when there is room, or refuses it. */
     void propose(Incoming command) {
-        if (!engine.writable() || passes(command)) {
-            engine.propose(command.stream().account().name(), command.record(), command);
+        if (!group.writable() || passes(command)) {
+            group.propose(command.stream().account().name(), command.record(), command);
         }
     }
 
@@ -40,7 +40,7 @@ public final class WriteAdmission {
             return true;
         }
         if (waiting.isEmpty()) {
-            var _ = engine.loop().schedule(LOOK_NANOS, this::look);
+            var _ = group.loop().schedule(LOOK_NANOS, this::look);
         }
         waiting.add(command);
         return false;
@@ -51,7 +51,7 @@ public final class WriteAdmission {
             return;
         }
         if (room.behind()) {
-            var _ = engine.loop().schedule(LOOK_NANOS, this::look);
+            var _ = group.loop().schedule(LOOK_NANOS, this::look);
             return;
         }
         // Through their streams again: much may have changed meanwhile.

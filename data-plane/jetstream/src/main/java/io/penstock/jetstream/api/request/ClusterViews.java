@@ -18,27 +18,27 @@ public final class ClusterViews {
     private ClusterViews() {}
 
     /** The group of an engine as this node sees it; null on a node alone. */
-    public static ClusterInfo of(GroupContext engine) {
-        if (!engine.clustered()) {
+    public static ClusterInfo of(GroupContext group) {
+        if (!group.clustered()) {
             return null;
         }
-        String cluster = engine.options().clusterName();
-        if (!(engine.log() instanceof RaftGroup group)) {
-            return ClusterInfo.of(cluster, engine.options().serverName());
+        String cluster = group.options().clusterName();
+        if (!(group.log() instanceof RaftGroup raft)) {
+            return ClusterInfo.of(cluster, group.options().serverName());
         }
         List<PeerInfo> others = new ArrayList<>();
-        for (Replica replica : group.replicas()) {
+        for (Replica replica : raft.replicas()) {
             if (!replica.leader()) {
                 others.add(PeerViews.of(replica));
             }
         }
         return new ClusterInfo(
                 cluster,
-                engine.name(),
-                group.leader(),
-                engine.leaderSince() == 0 ? null : GoTime.instant(engine.leaderSince()),
+                group.name(),
+                raft.leader(),
+                group.leaderSince() == 0 ? null : GoTime.instant(group.leaderSince()),
                 true,
-                engine.options().systemAccount(),
+                group.options().systemAccount(),
                 others,
                 null);
     }
@@ -50,33 +50,33 @@ public final class ClusterViews {
      *
      * @param asked the consumer's {@code num_replicas}; 0 for as many as the stream has
      */
-    static ClusterInfo ofConsumer(GroupContext engine, int asked) {
-        ClusterInfo group = of(engine);
-        if (group == null || asked == 0 || asked > group.replicas().size()) {
-            return group;
+    static ClusterInfo ofConsumer(GroupContext group, int asked) {
+        ClusterInfo whole = of(group);
+        if (whole == null || asked == 0 || asked > whole.replicas().size()) {
+            return whole;
         }
         if (asked == 1) {
-            return ClusterInfo.of(group.name(), group.leader());
+            return ClusterInfo.of(whole.name(), whole.leader());
         }
         return new ClusterInfo(
-                group.name(),
-                group.raftGroup(),
-                group.leader(),
-                group.leaderSince(),
-                group.systemAccount(),
-                group.trafficAccount(),
-                group.replicas().subList(0, asked - 1),
+                whole.name(),
+                whole.raftGroup(),
+                whole.leader(),
+                whole.leaderSince(),
+                whole.systemAccount(),
+                whole.trafficAccount(),
+                whole.replicas().subList(0, asked - 1),
                 null);
     }
 
     /** Where a stream is to be; null when it is there. */
-    static Assignments.Desired desired(GroupContext engine, StreamMachine stream) {
-        return engine.clustered() ? engine.assignments().desired(stream) : null;
+    static Assignments.Desired desired(GroupContext group, StreamMachine stream) {
+        return group.clustered() ? group.assignments().desired(stream) : null;
     }
 
     /** A stream's configuration with the replicas and the placement that were asked for, which it may not have yet. */
-    public static StreamConfig config(GroupContext engine, StreamMachine stream) {
-        Assignments.Desired desired = desired(engine, stream);
+    public static StreamConfig config(GroupContext group, StreamMachine stream) {
+        Assignments.Desired desired = desired(group, stream);
         return desired == null ? stream.config() : stream.config().placedAs(desired.config());
     }
 

@@ -66,36 +66,36 @@ public final class Views {
     }
 
     public static StreamInfo stream(
-            GroupContext engine,
+            GroupContext group,
             StreamMachine machine,
             boolean versions,
             boolean leader,
             Map<String, Long> subjects,
             List<Long> deleted) {
-        StreamConfig config = ClusterViews.config(engine, machine);
-        Assignments.Desired desired = ClusterViews.desired(engine, machine);
-        ClusterInfo cluster = cluster(engine, leader);
+        StreamConfig config = ClusterViews.config(group, machine);
+        Assignments.Desired desired = ClusterViews.desired(group, machine);
+        ClusterInfo cluster = cluster(group, leader);
         if (versions) {
             config = config.toBuilder().metadata(withVersion(config.metadata())).build();
         }
-        String domain = engine.options().domain();
+        String domain = group.options().domain();
         return new StreamInfo(
                 config,
                 GoTime.instant(machine.created()),
                 state(machine, subjects, deleted),
                 domain,
                 desired == null ? cluster : cluster.movingTo(desired.cluster()),
-                GoTime.instant(engine.loop().now()));
+                GoTime.instant(group.loop().now()));
     }
 
     /** A stream as a node has it that may not lead it: as far as its log is applied there. */
-    public static StreamInfo replica(GroupContext engine, StreamMachine machine) {
-        return stream(engine, machine, true, true, null, null);
+    public static StreamInfo replica(GroupContext group, StreamMachine machine) {
+        return stream(group, machine, true, true, null, null);
     }
 
-    private static ClusterInfo cluster(GroupContext engine, boolean aloneToo) {
-        ClusterInfo cluster = ClusterViews.of(engine);
-        return cluster == null && aloneToo ? ClusterInfo.alone(engine.options().serverName()) : cluster;
+    private static ClusterInfo cluster(GroupContext group, boolean aloneToo) {
+        ClusterInfo cluster = ClusterViews.of(group);
+        return cluster == null && aloneToo ? ClusterInfo.alone(group.options().serverName()) : cluster;
     }
 
     private static StreamStateInfo state(StreamMachine machine, Map<String, Long> subjects, List<Long> deleted) {
@@ -125,18 +125,18 @@ public final class Views {
     }
 
     /** A consumer as a node has it that does not lead its stream: who waits and what is undelivered only leaders know. */
-    public static ConsumerInfo replica(GroupContext engine, StreamMachine stream, ConsumerState consumer) {
-        return consumer(engine, stream, consumer, null, true);
+    public static ConsumerInfo replica(GroupContext group, StreamMachine stream, ConsumerState consumer) {
+        return consumer(group, stream, consumer, null, true);
     }
 
     /** @param led the consumer at work, null where it is not led */
     private static ConsumerInfo consumer(
-            GroupContext engine, StreamMachine stream, ConsumerState consumer, ConsumerLeader led, boolean versions) {
+            GroupContext group, StreamMachine stream, ConsumerState consumer, ConsumerLeader led, boolean versions) {
         return new ConsumerInfo(
                 stream.config().name(),
                 consumer.name(),
                 GoTime.instant(consumer.created()),
-                config(ClusterViews.config(engine, stream), consumer, versions),
+                config(ClusterViews.config(group, stream), consumer, versions),
                 new SequenceInfo(
                         consumer.deliveredConsumer(), consumer.deliveredStream(), time(consumer.deliveredAt())),
                 new SequenceInfo(consumer.ackFloorConsumer(), consumer.ackFloorStream(), time(consumer.ackedAt())),
@@ -144,11 +144,11 @@ public final class Views {
                 (int) consumer.redelivered(),
                 led == null ? 0 : led.numWaiting(),
                 led == null ? 0 : led.numPending(),
-                ClusterViews.ofConsumer(engine, consumer.config().numReplicas()),
+                ClusterViews.ofConsumer(group, consumer.config().numReplicas()),
                 led != null && led.pushBound(),
                 led != null && led.paused(),
                 led == null ? 0 : led.pauseRemaining(),
-                GoTime.instant(engine.loop().now()));
+                GoTime.instant(group.loop().now()));
     }
 
     /** Never with more replicas than the stream has, which may have had more when the consumer was made. */

@@ -35,18 +35,18 @@ public final class DirectGet {
         if (call.reply() == null || tokens.length < 5 || !tokens[3].equals("GET")) {
             return;
         }
-        GroupContext engine = call.account().streams().groupOf(Subjects.toUtf8(tokens[4]));
-        if (engine == null) {
+        GroupContext group = call.account().streams().groupOf(Subjects.toUtf8(tokens[4]));
+        if (group == null) {
             answer(call, tokens);
             return;
         }
         boolean linearizable = LINEARIZABLE.equals(call.consistency());
-        if (linearizable && engine.log() instanceof RaftGroup group) {
-            var _ = group.readIndex()
+        if (linearizable && group.log() instanceof RaftGroup raft) {
+            var _ = raft.readIndex()
                     .whenComplete(
-                            (index, failure) -> answerIf(failure == null && owns(engine, call, tokens), call, tokens));
+                            (index, failure) -> answerIf(failure == null && owns(group, call, tokens), call, tokens));
         } else {
-            engine.read(() -> answerIf(!linearizable || owns(engine, call, tokens), call, tokens));
+            group.read(() -> answerIf(!linearizable || owns(group, call, tokens), call, tokens));
         }
     }
 
@@ -54,9 +54,9 @@ public final class DirectGet {
      * Whether what this group has acknowledged is all there is of the stream. Not once it is fenced for a move: the next
      * group may be taking writes already.
      */
-    private static boolean owns(GroupContext engine, ApiCall call, String[] tokens) {
+    private static boolean owns(GroupContext group, ApiCall call, String[] tokens) {
         String name = Subjects.toUtf8(tokens[4]);
-        return engine.equals(call.account().streams().groupOf(name))
+        return group.equals(call.account().streams().groupOf(name))
                 && call.account().machine(name).phase() == Phase.SERVING;
     }
 

@@ -47,12 +47,12 @@ public final class LeaderRequests {
         StreamLeader owner = Calls.stream(call, stream);
         ConsumerRequests.consumer(owner, name);
         RequestBodies.Peer asked = RequestBodies.peer(call, options.strict());
-        GroupContext engine = owner.group();
-        if (!engine.clustered()) {
+        GroupContext group = owner.group();
+        if (!group.clustered()) {
             throw JsError.CLUSTER_REQUIRED.raise();
         }
-        List<String> nodes = engine.log() instanceof RaftGroup group
-                ? group.replicas().stream().map(Replica::node).toList()
+        List<String> nodes = group.log() instanceof RaftGroup raft
+                ? raft.replicas().stream().map(Replica::node).toList()
                 : List.of(options.serverName());
         boolean there = nodes.stream()
                 .anyMatch(n -> n.equals(asked.peer())
@@ -63,17 +63,17 @@ public final class LeaderRequests {
 
     private void stepDown(ApiCall call, StreamLeader stream, String type) throws InvalidJsonException {
         StepDown request = Calls.optional(call, StepDown.class, options.strict());
-        GroupContext engine = stream.group();
-        if (!engine.clustered()) {
+        GroupContext group = stream.group();
+        if (!group.clustered()) {
             throw JsError.CLUSTER_REQUIRED.raise();
         }
-        if (!engine.replicated() || !(engine.log() instanceof RaftGroup group)) {
+        if (!group.replicated() || !(group.log() instanceof RaftGroup raft)) {
             // A stream with one replica is led where it is.
             Responder.success(call, type);
             return;
         }
         stepDowns
-                .ask(call.account().host().group(engine.name()), group, preferred(request.placement(), engine, group))
+                .ask(call.account().host().group(group.name()), raft, preferred(request.placement(), group, raft))
                 .whenComplete((done, failure) -> {
                     if (failure == null) {
                         Responder.success(call, type);
@@ -85,7 +85,7 @@ public final class LeaderRequests {
     }
 
     /** Who is to lead; empty when it does not matter. */
-    private String preferred(Placement placement, GroupContext engine, RaftGroup group) {
+    private String preferred(Placement placement, GroupContext group, RaftGroup raft) {
         if (placement == null) {
             return "";
         }
@@ -95,7 +95,7 @@ public final class LeaderRequests {
             if (preferred.equals(options.serverName())) {
                 throw JsError.CLUSTER_NO_PEERS.raise(server + "is already leader");
             }
-            if (group.replicas().stream().noneMatch(r -> r.node().equals(preferred))) {
+            if (raft.replicas().stream().noneMatch(r -> r.node().equals(preferred))) {
                 throw JsError.CLUSTER_NO_PEERS.raise(server + "not known");
             }
         }
@@ -104,11 +104,11 @@ public final class LeaderRequests {
         if (preferred.isEmpty() && placement.tags().isEmpty() && !elsewhere) {
             return "";
         }
-        return group.replicas().stream()
+        return raft.replicas().stream()
                 .filter(r -> r.voter() && !r.leader() && !r.offline() && r.current() && !elsewhere)
                 .map(Replica::node)
                 .filter(n -> preferred.isEmpty() || n.equals(preferred))
-                .filter(n -> tagged(engine.assignments().tags(n), placement.tags()))
+                .filter(n -> tagged(group.assignments().tags(n), placement.tags()))
                 .findFirst()
                 .orElseThrow(() -> JsError.CLUSTER_NO_PEERS.raise(
                         preferred.isEmpty()

@@ -23,21 +23,21 @@ public final class StepDowns {
      *
      * @param successor its node, empty for any
      */
-    public CompletionStage<Void> ask(HostedGroup engine, RaftGroup group, String successor) {
-        Long term = group.term();
-        if (term.equals(ending.put(group.name(), term))) {
+    public CompletionStage<Void> ask(HostedGroup group, RaftGroup raft, String successor) {
+        Long term = raft.term();
+        if (term.equals(ending.put(raft.name(), term))) {
             return overtaken();
         }
         CompletableFuture<Void> settled = new CompletableFuture<>();
-        var _ = engine.context()
+        var _ = group.context()
                 .loop()
                 .schedule(
-                        Math.max(0, LEAST_TERM_NANOS - engine.context().ledNanos()),
-                        () -> engine.leaders().settle(() -> settled.complete(null)));
-        return settled.thenCompose(nothing -> term == group.term() ? group.transferLeadership(successor) : overtaken())
+                        Math.max(0, LEAST_TERM_NANOS - group.context().ledNanos()),
+                        () -> group.leaders().settle(() -> settled.complete(null)));
+        return settled.thenCompose(nothing -> term == raft.term() ? raft.transferLeadership(successor) : overtaken())
                 .whenComplete((done, failure) -> {
-                    ending.remove(group.name(), term);
-                    engine.leaders().resume();
+                    ending.remove(raft.name(), term);
+                    group.leaders().resume();
                 });
     }
 
