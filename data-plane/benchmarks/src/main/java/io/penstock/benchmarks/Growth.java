@@ -51,9 +51,10 @@ final class Growth {
 
     private Growth() {}
 
+    /** With one replica on any number of nodes: a replicated memory stream is kept in files. */
     private static Outcome memoryStream(Tenant tenant, int most, int size, LongFunction<String> subject)
             throws IOException, InterruptedException {
-        tenant.create(tenant.stream("grow").put("storage", "memory"));
+        tenant.create(tenant.stream("grow").put("storage", "memory").put("num_replicas", 1));
         return Outcome.of(tenant.publish(most, size, subject));
     }
 
