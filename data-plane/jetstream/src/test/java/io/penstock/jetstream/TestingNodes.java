@@ -35,6 +35,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -287,6 +288,9 @@ final class TestingNodes {
     List<String> subjectsOnceMoved;
 
     private int inboxes;
+
+    /** Nodes that the others take for ones of the last release. */
+    final Set<String> ofLastRelease = new HashSet<>();
 
     TestingNodes(long seed) {
         cluster = new TestingCluster(seed, "n1", "n2", "n3");

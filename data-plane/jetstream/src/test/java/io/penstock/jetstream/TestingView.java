@@ -27,6 +27,11 @@ final class TestingView implements Assignments {
         this.index = nodes.assignments.index;
     }
 
+    @Override
+    public boolean upToDate(String other) {
+        return !nodes.ofLastRelease.contains(other);
+    }
+
     /** Changes come in their order, however late. */
     void hear(long number, Runnable change) {
         long late = nodes.lateness.getOrDefault(node, 0L);

@@ -38,7 +38,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.Random;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Requests that create, change, pause, set back and remove consumers. */
@@ -211,17 +210,16 @@ public final class ConsumerChanges {
         MemoryLedger.Share memory = stream.account().shared().memory();
         long reserved = Math.max(0, bytes);
         memory.charge(reserved);
-        BooleanSupplier release = () -> {
-            memory.charge(-reserved);
-            return false;
-        };
         return () -> {
-            if (stream.machine().hasWork()) {
-                // The search for the consumer's start is ahead in the account's queue.
-                stream.account().inSlices(release);
-            } else {
-                release.getAsBoolean();
+            if (!stream.machine().hasWork()) {
+                memory.charge(-reserved);
+                return;
             }
+            // The search for the consumer's start is ahead in the account's queue.
+            stream.account().inSlices(() -> {
+                memory.charge(-reserved);
+                return false;
+            });
         };
     }
 

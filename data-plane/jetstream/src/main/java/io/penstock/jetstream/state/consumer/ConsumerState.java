@@ -349,7 +349,7 @@ public final class ConsumerState {
 
     /** Estimated heap of a new consumer. */
     public static long memoryBytes(String name, ConsumerConfig config) {
-        return FIXED_BYTES + CompactConfig.memoryBytes(name, config);
+        return (long) FIXED_BYTES + CompactConfig.memoryBytes(name, config);
     }
 
     /** How far it has come, for a backup. */

@@ -222,7 +222,7 @@ public final class PendingSet {
             out.varint(rows.get(at, SEQUENCE))
                     .varint(rows.get(at, CONSUMER_SEQUENCE))
                     .varint(rows.get(at, PREVIOUS))
-                    .varint((int) rows.get(at, DELIVERIES))
+                    .varint(rows.get(at, DELIVERIES) & ~QUEUED)
                     .varint(rows.get(at, DEADLINE) + shift);
         }
     }
