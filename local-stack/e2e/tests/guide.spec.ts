@@ -1,0 +1,101 @@
+import { execFile, spawn } from 'node:child_process';
+import { existsSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { expect, test } from '@playwright/test';
+import { addresses, root } from '../support/stack.ts';
+import { type Tenant, tenant } from '../support/tenants.ts';
+
+test.describe.configure({ mode: 'serial' });
+
+const guide = join(root, 'docs', 'guide');
+const work = mkdtempSync(join(tmpdir(), 'penstock-guide-'));
+const EXPECTED = '# → ';
+
+function examples(page: string): string[] {
+  return [...readFileSync(join(guide, page), 'utf8').matchAll(/^```sh\n(.*?)^```$/gms)].map((match) => match[1] ?? '');
+}
+
+/** The pages in the order of the guide's contents. */
+const pages = [...readFileSync(join(guide, 'README.md'), 'utf8').matchAll(/^\| \[.*?\]\((.*?)\)/gm)].map(
+  (match) => match[1] ?? '',
+);
+const apiFunction = examples('rest-and-terraform.md')[0] ?? '';
+
+let reader: Tenant;
+let env: NodeJS.ProcessEnv;
+let stopOldServer: (() => void) | undefined;
+
+/** Runs an example as a reader would, and checks the output that it shows. */
+async function run(example: string): Promise<void> {
+  const script = `exec 2>&1\n${apiFunction}\n${example}`;
+  const { stdout } = await promisify(execFile)('bash', ['-euo', 'pipefail', '-c', script], {
+    cwd: work,
+    env,
+    timeout: 120_000,
+  }).catch((failure: unknown) => {
+    throw new Error(`${example}\nfailed:\n${(failure as { stdout?: string }).stdout ?? ''}`);
+  });
+  for (const line of example.split('\n').filter((text) => text.startsWith(EXPECTED))) {
+    expect(stdout, example).toContain(line.slice(EXPECTED.length));
+  }
+}
+
+/** A real nats-server with the stream that the guide moves in. */
+async function oldServer(): Promise<string> {
+  const server = spawn('nats-server', ['-a', '127.0.0.1', '-p', '-1', '-js', '-sd', work, '--ports_file_dir', work], {
+    stdio: 'ignore',
+  });
+  stopOldServer = () => server.kill();
+  const file = join(work, `nats-server_${String(server.pid)}.ports`);
+  await expect.poll(() => existsSync(file) && readFileSync(file, 'utf8').endsWith('}')).toBe(true);
+  return (JSON.parse(readFileSync(file, 'utf8')) as { nats: string[] }).nats[0] ?? '';
+}
+
+test.beforeAll(async ({ browser }) => {
+  reader = await tenant(browser, 'reader');
+  const { organization_id } = await reader.call<{ organization_id: string }>('GET', `/accounts/${reader.account}`);
+  const { secret } = await reader.call<{ secret: string }>('POST', '/me/tokens', {
+    name: 'guide',
+    organization_id,
+    scopes: ['*'],
+  });
+  env = {
+    ...process.env,
+    NATS_CONTEXT: '',
+    NATS_URL: addresses().client,
+    NATS_CREDS: reader.creds,
+    NATS_TIMEOUT: '20s',
+    PENSTOCK_ENDPOINT: addresses().console,
+    PENSTOCK_TOKEN: secret,
+    ACCOUNT: reader.account,
+    OLD_URL: await oldServer(),
+  };
+  await run(`export NATS_URL=$OLD_URL NATS_CREDS=
+    nats stream add INVOICES --subjects 'invoices.>' --defaults
+    nats pub invoices.new 'invoice {{Count}}' --count 3 --jetstream
+    nats consumer add INVOICES printer --pull --defaults`);
+});
+
+test.afterAll(async () => {
+  stopOldServer?.();
+  await reader.context.close();
+});
+
+test('the contents name every page of the guide', () => {
+  expect([...pages, 'README.md'].sort()).toEqual(readdirSync(guide).sort());
+});
+
+for (const page of pages.filter((name) => examples(name).length > 0)) {
+  test(`the commands of ${page} work`, async () => {
+    for (const example of examples(page)) {
+      if (/^api |\$\(api |stream restore/m.test(example)) {
+        await run(example);
+      } else {
+        // What the example before it changed takes a moment to reach every node.
+        await expect(() => run(example)).toPass({ timeout: 60_000 });
+      }
+    }
+  });
+}
