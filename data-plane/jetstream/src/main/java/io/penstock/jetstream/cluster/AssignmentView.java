@@ -64,6 +64,11 @@ final class AssignmentView implements Assignments {
     }
 
     @Override
+    public boolean upToDate(String peer) {
+        return node.rpc().upToDate(peer);
+    }
+
+    @Override
     public long origin() {
         return state.origin() == 0 ? Long.MAX_VALUE : state.origin();
     }

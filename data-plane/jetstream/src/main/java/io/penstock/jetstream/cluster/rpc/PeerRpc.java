@@ -3,6 +3,7 @@ package io.penstock.jetstream.cluster.rpc;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.link.PeerLinks;
+import io.penstock.consensus.link.VersionRange;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -129,6 +130,11 @@ public final class PeerRpc {
     /** Whether a peer's link version allows this request. */
     public boolean supports(String peer, PeerRequest<?> request) {
         return refusal(peer, request) == null;
+    }
+
+    /** Whether a node is this one, or is linked by a later version than the first. Any thread. */
+    public boolean upToDate(String peer) {
+        return peer.equals(self) || links.version(peer) > VersionRange.FIRST;
     }
 
     private String refusal(String peer, PeerRequest<?> request) {
