@@ -3,8 +3,11 @@ package io.penstock.protocol;
 /** Input that was read but is copied into the parser's array only on demand. Positions are those of the array. */
 public interface InputSource {
 
-    /** Whether it stands behind this array and has everything before {@code end}. */
-    boolean holds(byte[] parsed, int end);
+    /** The position behind its last byte, or 0 when it does not stand behind this array. */
+    int limit(byte[] parsed);
+
+    /** Copies bytes to another array. */
+    void copy(int from, byte[] target, int at, int length);
 
     /** Copies a range into the array. */
     void load(int from, int to);

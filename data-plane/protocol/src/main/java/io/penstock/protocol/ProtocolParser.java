@@ -32,8 +32,8 @@ public final class ProtocolParser {
     private static final int FIRST_MESSAGE_BYTES = 64 * 1024;
     private static final int KEPT_MESSAGE_BYTES = 4 * 1024;
 
-    /** Payloads of this size are not loaded from an {@link InputSource}. */
-    private static final int LEFT_IN_SOURCE_FROM = 768;
+    /** Payloads of this size are not loaded from an {@link InputSource}. Smaller ones are faster to copy in bulk. */
+    private static final int LEFT_IN_SOURCE_FROM = 4 * 1024;
 
     private static final byte[] EMPTY = {};
 
@@ -116,7 +116,7 @@ public final class ProtocolParser {
     /** The length of the last message's subjects and headers while large messages follow each other, else 0. */
     public int nextLineHint() {
         boolean large = totalLength - headerLength >= LEFT_IN_SOURCE_FROM && lastWasMessage;
-        return large && state == State.OPERATION ? subjectLength() + replyLength + headerLength : 0;
+        return large && state != State.LINE ? subjectLength() + replyLength + headerLength : 0;
     }
 
     /** Bytes of the buffers for an operation that came in pieces. */
@@ -478,7 +478,7 @@ public final class ProtocolParser {
         if (bytes != line && to - lineEnd >= needed) {
             return emit(bytes, lineEnd + needed, to);
         }
-        if (source != null && source.holds(bytes, lineEnd + needed)) {
+        if (source != null && source.limit(bytes) - lineEnd >= needed) {
             loadMessage(to, lineEnd + needed);
             return emit(bytes, lineEnd + needed, to);
         }
@@ -547,11 +547,16 @@ public final class ProtocolParser {
     }
 
     private int moreOfPayload(byte[] bytes, int position, int to) {
-        int take = Math.min(to - position, messageNeeded - messageFilled);
+        boolean fromSource = source != null && source.limit(bytes) > to;
+        int take = Math.min((fromSource ? source.limit(bytes) : to) - position, messageNeeded - messageFilled);
         if (message.length < messageFilled + take) {
             ensureMessage(Math.min(messageNeeded, Math.max(messageFilled + take, message.length * 8)));
         }
-        System.arraycopy(bytes, position, message, messageFilled, take);
+        if (fromSource) {
+            source.copy(position, message, messageFilled, take);
+        } else {
+            System.arraycopy(bytes, position, message, messageFilled, take);
+        }
         messageFilled += take;
         if (messageFilled == messageNeeded - 1 && message[messageFilled - 1] != '\r') {
             return fail(ParseFailure.UNKNOWN_OPERATION, to);

@@ -67,8 +67,13 @@ public final class ReadBuffer implements InputSource {
     }
 
     @Override
-    public boolean holds(byte[] parsed, int end) {
-        return parsed == array && end <= length;
+    public int limit(byte[] parsed) {
+        return parsed == array ? length : 0;
+    }
+
+    @Override
+    public void copy(int from, byte[] target, int at, int count) {
+        bytes.getBytes(base + from, target, at, count);
     }
 
     @Override

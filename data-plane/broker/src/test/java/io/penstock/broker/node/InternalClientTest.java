@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class InternalClientTest {
     private static final byte[] NONE = {};
-    private static final int[] SIZES = {0, 100, 511, 767, 768, 1024, 4096, 16_384, 70_000, 300_000};
+    private static final int[] SIZES = {0, 100, 511, 512, 1024, 4095, 4096, 16_384, 70_000, 300_000};
 
     private TestingServer server;
     private InternalClient internal;
