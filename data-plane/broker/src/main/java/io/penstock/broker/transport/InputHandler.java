@@ -282,7 +282,7 @@ public abstract class InputHandler extends ChannelInboundHandlerAdapter {
     @Override
     public final void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (cause instanceof OutOfMemoryError || cause.getCause() instanceof OutOfMemoryError) {
-            connection.closeWithReason(ClosedReason.OUT_OF_MEMORY);
+            connection.outOfMemory();
             return;
         }
         report(cause);

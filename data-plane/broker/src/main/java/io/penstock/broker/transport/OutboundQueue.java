@@ -109,6 +109,10 @@ public final class OutboundQueue {
         return underWay.get() + queued.get();
     }
 
+    boolean isWriting() {
+        return flushing;
+    }
+
     boolean hasUnderWay() {
         return underWay.get() > 0;
     }

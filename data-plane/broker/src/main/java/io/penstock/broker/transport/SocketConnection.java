@@ -314,6 +314,17 @@ public abstract class SocketConnection {
                 || reason == ClosedReason.SLOW_CONSUMER_NODE_MEMORY;
     }
 
+    /** A handler of its channel could not allocate a buffer. */
+    void outOfMemory() {
+        if (!outbound.isWriting()) {
+            closeWithReason(ClosedReason.OUT_OF_MEMORY);
+            return;
+        }
+        // A part of a message is missing, so nothing more may be written.
+        reportMemory(ClosedReason.OUT_OF_MEMORY);
+        abort(ClosedReason.OUT_OF_MEMORY);
+    }
+
     void abort(ClosedReason reason) {
         end(reason);
         closeChannel();
