@@ -53,6 +53,8 @@ public final class Mesh implements ClusterView, ClusterInterest {
     /** The mesh's thread. */
     private final Map<String, RemoteNode> byId = new LinkedHashMap<>();
 
+    private final Gossip gossip = new Gossip(byId.values());
+
     /** Names of nodes that listeners were told are gone because their hosts refuse; the mesh's thread. */
     private final Set<String> toldRefused = new HashSet<>();
 
@@ -133,8 +135,8 @@ public final class Mesh implements ClusterView, ClusterInterest {
     private void begin() {
         dials.configure(options().routes());
         targetsChanged();
-        long gossip = Math.max(1000, options().pingInterval().toMillis());
-        var _ = lane.loop.scheduleAtFixedRate(this::gossipAll, gossip, gossip, TimeUnit.MILLISECONDS);
+        long every = Math.max(1000, options().pingInterval().toMillis());
+        var _ = lane.loop.scheduleAtFixedRate(gossip::introduceAll, every, every, TimeUnit.MILLISECONDS);
     }
 
     /** Takes over options that may change. */
@@ -144,7 +146,7 @@ public final class Mesh implements ClusterView, ClusterInterest {
         lane.loop.execute(() -> {
             dials.configure(options().routes());
             targetsChanged();
-            tellAll();
+            gossip.announce(info);
             urlsChanged();
             connections.forEach(route -> route.onLoop(route::follow));
         });
@@ -158,7 +160,7 @@ public final class Mesh implements ClusterView, ClusterInterest {
         lameDuck = true;
         refreshInfo();
         lane.loop.execute(() -> {
-            tellAll();
+            gossip.announce(info);
             urlsChanged();
         });
     }
@@ -291,7 +293,7 @@ public final class Mesh implements ClusterView, ClusterInterest {
         route.onLoop(route.session::open);
         if (first) {
             node.address = route.listenerAddress();
-            gossip(node);
+            gossip.introduce(node);
             learnt(node);
             urlsChanged();
         }
@@ -409,39 +411,6 @@ public final class Mesh implements ClusterView, ClusterInterest {
     }
 
     // What nodes tell each other.
-
-    /** Tells a new node of all others, and all others of it. */
-    private void gossip(RemoteNode fresh) {
-        for (RemoteNode other : byId.values()) {
-            if (other != fresh) {
-                tell(other, fresh);
-                tell(fresh, other);
-            }
-        }
-    }
-
-    private void gossipAll() {
-        byId.values().forEach(this::gossip);
-    }
-
-    private static void tell(RemoteNode to, RemoteNode about) {
-        RouteConnection route = to.at(0);
-        if (route != null && about.address != null) {
-            byte[] line = about.info.asGossip(about.address).line();
-            route.onLoop(() -> route.session.sendWhenOpen(line));
-        }
-    }
-
-    /** Tells every node what this one says of itself now. */
-    private void tellAll() {
-        byte[] line = info.line();
-        for (RemoteNode node : byId.values()) {
-            RouteConnection route = node.at(0);
-            if (route != null) {
-                route.onLoop(() -> route.session.sendWhenOpen(line));
-            }
-        }
-    }
 
     /** INFO came on an open route: of the other side, or of a third node. From any thread. */
     void informed(RouteConnection route, RouteInfo said) {
