@@ -100,7 +100,7 @@ final class PublishGuard {
     }
 
     private static long cost(String reply) {
-        return REPLY_BYTES + reply.length();
+        return (long) REPLY_BYTES + reply.length();
     }
 
     private void forget(String reply) {

@@ -110,7 +110,7 @@ public final class InterestGraph {
      */
     public long cost(String pattern, String queue, String sid) {
         long tokens = 1 + pattern.chars().filter(c -> c == '.').count();
-        long text = pattern.length() + sid.length() + (queue == null ? 0 : TOKEN_BYTES + queue.length());
+        long text = (long) pattern.length() + sid.length() + (queue == null ? 0 : TOKEN_BYTES + queue.length());
         return (SUBSCRIPTION_BYTES + TOKEN_BYTES * tokens + 2 * text) * (announcer == null ? 1 : announcer.servers());
     }
 

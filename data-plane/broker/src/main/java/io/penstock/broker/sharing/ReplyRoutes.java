@@ -65,7 +65,7 @@ final class ReplyRoutes implements MessageTarget, AutoCloseable {
         }
 
         long cost() {
-            long bytes = ROUTE_BYTES + reply.length();
+            long bytes = (long) ROUTE_BYTES + reply.length();
             if (measurement != null) {
                 bytes += MEASUREMENT_BYTES
                         + measurement.headers().values().stream()
