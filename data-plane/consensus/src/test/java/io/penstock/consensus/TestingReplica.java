@@ -46,6 +46,7 @@ final class TestingReplica implements RaftGroup {
     private long pendingBytes;
     private boolean applyScheduled;
     private boolean installing;
+    private int stepDownsQueued;
     private long checkpointing = -1;
 
     private final Map<Long, Object> pending = new TreeMap<>();
@@ -473,7 +474,9 @@ final class TestingReplica implements RaftGroup {
         Map<Long, Object> failing = new TreeMap<>(pending);
         pending.clear();
         pendingBytes = 0;
+        stepDownsQueued++;
         loop.execute(() -> {
+            stepDownsQueued--;
             if (closed) {
                 return;
             }
@@ -747,6 +750,11 @@ final class TestingReplica implements RaftGroup {
     private void applyCommitted() {
         applyScheduled = false;
         if (closed || installing) {
+            return;
+        }
+        if (leading && stepDownsQueued > 0) {
+            // Elected again while the loop was behind: the machine hears of the earlier step-down first.
+            commit(commit);
             return;
         }
         long before = applied;

@@ -16,8 +16,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 /**
- * Streams come, change, move and go on a cluster of four whose nodes die, are cut off, lose their disks and lead in turn.
- * What clients were told must hold.
+ * Streams come, change, move and go on a cluster of four whose nodes die, are cut off, lose their disks and lead in turn,
+ * and whose loops stall. What clients were told must hold.
  */
 class ClusterSimulationTest {
     private static final int STEPS = 40;
@@ -54,6 +54,7 @@ class ClusterSimulationTest {
             for (int i = 0; i < STEPS; i++) {
                 dangerous = true;
                 try {
+                    stall();
                     step();
                 } catch (AssertionError | RuntimeException e) {
                     throw new AssertionError("step " + i + ": " + e.getMessage(), e);
@@ -69,6 +70,16 @@ class ClusterSimulationTest {
                     cluster.bury(name, random.nextBoolean());
                     away = name;
                 }
+            }
+        }
+
+        /** Now and then one loop of a node falls behind the others, and behind its own log. */
+        private void stall() {
+            if (random.nextInt(3) == 0) {
+                cluster.members
+                        .get(member())
+                        .loops
+                        .stall(random.nextInt(TestingLoops.GROUP_LOOPS + 1), random.nextLong(2 * SECOND));
             }
         }
 

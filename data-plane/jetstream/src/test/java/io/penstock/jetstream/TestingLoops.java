@@ -20,6 +20,7 @@ final class TestingLoops {
     private final GroupLoop base;
     private final Random random;
     private final List<Loop> loops = new ArrayList<>();
+    private final List<Loop> ready = new ArrayList<>();
 
     /** The loop whose task runs; null in the test's own code. */
     private Loop running;
@@ -43,14 +44,33 @@ final class TestingLoops {
         return new GroupHosts(loops, options, new Random(seed), clustered, base, () -> new JsApi(options, sessions));
     }
 
+    /** A loop runs nothing for so long, as if one task took that time. The control loop has index 0. */
+    void stall(int index, long nanos) {
+        Loop loop = loops.get(index);
+        loop.stalls++;
+        var _ = base.schedule(nanos, () -> {
+            loop.stalls--;
+            loop.tasks.forEach(task -> base.execute(this::runNext));
+        });
+    }
+
     private void runNext() {
-        List<Loop> ready = loops.stream().filter(loop -> !loop.tasks.isEmpty()).toList();
+        ready.clear();
+        for (Loop loop : loops) {
+            if (loop.stalls == 0 && !loop.tasks.isEmpty()) {
+                ready.add(loop);
+            }
+        }
+        if (ready.isEmpty()) {
+            return;
+        }
         Loop next = ready.get(random.nextInt(ready.size()));
         next.run(next.tasks.remove());
     }
 
     private final class Loop implements GroupLoop {
         private final ArrayDeque<Runnable> tasks = new ArrayDeque<>();
+        private int stalls;
 
         private void run(Runnable task) {
             running = this;
@@ -69,7 +89,23 @@ final class TestingLoops {
 
         @Override
         public Timer schedule(long delayNanos, Runnable task) {
-            return base.schedule(delayNanos, () -> run(task));
+            boolean[] cancelled = {false};
+            Runnable unlessCancelled = () -> {
+                if (!cancelled[0]) {
+                    task.run();
+                }
+            };
+            Timer due = base.schedule(delayNanos, () -> {
+                if (stalls == 0) {
+                    run(task);
+                } else {
+                    execute(unlessCancelled);
+                }
+            });
+            return () -> {
+                cancelled[0] = true;
+                due.cancel();
+            };
         }
 
         @Override
