@@ -9,6 +9,7 @@ import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.jetstream.api.cluster.ClusterChanges;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
+import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.host.RequestRouter;
 import io.penstock.jetstream.loop.Slices;
 import io.penstock.jetstream.stream.StreamLeader;
@@ -174,6 +175,42 @@ class ClusterLoopsTest {
             long each = cluster.info("S0").at("/state/bytes").asLong();
             assertThat(cluster.api("INFO", "").path("storage").asLong()).isEqualTo(3 * each * (i + 1));
         }
+    }
+
+    @Test
+    void aFounderThatDiesBeforeItsLoopHasOpenedTheGroupFoundsItAfterItsRestart() {
+        form(1);
+        cluster.members
+                .values()
+                .forEach(m -> IntStream.rangeClosed(1, 3).forEach(loop -> m.loops.stall(loop, 2 * SECOND)));
+        send("$JS.API.STREAM.CREATE.S", "{\"name\":\"S\",\"num_replicas\":2}");
+        cluster.nodes.run(SECOND);
+        String founder =
+                cluster.metaLeader().cluster.reports().replicas("A", "S").getFirst();
+        cluster.crash(founder, false);
+        cluster.restart(founder);
+        assertThat(cluster.info("S").at("/cluster/replicas")).hasSize(1);
+    }
+
+    @Test
+    void aGroupIsUpToDateOnlyWhileAllItsReplicasAreLinkedWithThisVersion() {
+        form(1);
+        create("S", 3, "");
+        GroupContext group = cluster.members
+                .get("n1")
+                .host
+                .hosts()
+                .groups()
+                .replicas()
+                .iterator()
+                .next()
+                .context();
+        assertThat(group.replicasUpToDate()).isTrue();
+        cluster.nodes.version("n3", 1);
+        assertThat(group.replicasUpToDate()).isFalse();
+        cluster.nodes.version("n3", 2);
+        cluster.crash("n2", false);
+        assertThat(group.replicasUpToDate()).isFalse();
     }
 
     @Test

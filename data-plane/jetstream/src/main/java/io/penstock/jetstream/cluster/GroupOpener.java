@@ -8,17 +8,22 @@ import io.penstock.jetstream.cluster.meta.MetaStore;
 import io.penstock.jetstream.cluster.meta.NodeEntry;
 import io.penstock.jetstream.cluster.rpc.PeerRequest;
 import io.penstock.jetstream.cluster.rpc.PeerRpc;
+import io.penstock.storage.StorageException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Opens the groups that the metadata assigns to this node, and reports those whose streams are gone from the disk. Owned
  * by the control loop.
  */
 public final class GroupOpener {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupOpener.class);
+
     private enum Loss {
         /** Until we report this loss, a {@code rejoining} entry refers to an older one. */
         UNREPORTED,
@@ -73,12 +78,24 @@ public final class GroupOpener {
         boolean founds = group.founders().contains(self)
                 && node.joined() < group.created()
                 && !everHosted.contains(group.name());
-        if (everHosted.add(group.name())) {
-            store.hosted(everHosted);
+        GroupAssignment assignment =
+                new GroupAssignment(group.name(), founds ? group.founders() : List.of(), group.ranked());
+        // Recorded only once the log exists. A founder that dies before then must found the group at its next start,
+        // because the others count on its vote and would never add it.
+        return groups.open(assignment, () -> losses.put(group.name(), Loss.UNREPORTED))
+                .thenRun(() -> recordHosted(group.name()));
+    }
+
+    private void recordHosted(String group) {
+        try {
+            if (everHosted.add(group)) {
+                store.hosted(everHosted);
+            }
+        } catch (StorageException e) {
+            LOG.error("cannot record that this node has group {}: {}", group, e.getMessage());
+            everHosted.remove(group);
+            throw e;
         }
-        return groups.open(
-                new GroupAssignment(group.name(), founds ? group.founders() : List.of(), group.ranked()),
-                () -> losses.put(group.name(), Loss.UNREPORTED));
     }
 
     /** Tells the metadata leader which replicas this node has lost. */
