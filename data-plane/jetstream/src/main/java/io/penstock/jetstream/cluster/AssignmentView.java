@@ -100,11 +100,6 @@ final class AssignmentView implements Assignments {
     }
 
     @Override
-    public boolean upToDate(String name) {
-        return node.rpc().hasLinkVersion(name, 2);
-    }
-
-    @Override
     public boolean expelled() {
         return node.membership().isRemoved();
     }

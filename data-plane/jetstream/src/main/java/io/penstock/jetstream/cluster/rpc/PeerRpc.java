@@ -236,11 +236,6 @@ public final class PeerRpc {
         return node.equals(self) || links.up(node);
     }
 
-    /** Whether a node is this one, or linked to it with this version or a later one. Any thread. */
-    public boolean hasLinkVersion(String node, int version) {
-        return node.equals(self) || links.version(node) >= version;
-    }
-
     /** The peers there is a link to. Any thread. */
     public SortedSet<String> linked() {
         SortedSet<String> linked = new TreeSet<>(links.peers());
