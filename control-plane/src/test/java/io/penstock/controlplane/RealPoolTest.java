@@ -1,7 +1,11 @@
 package io.penstock.controlplane;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.nats.client.Connection;
+import io.nats.client.Nats;
+import io.nats.client.Subscription;
 import io.penstock.claims.JwtDecoder;
 import io.penstock.claims.RateLimits;
 import io.penstock.controlplane.testing.ApiClient.Answer;
@@ -10,6 +14,7 @@ import io.penstock.controlplane.testing.RealBrokerResource;
 import io.penstock.controlplane.testing.Tenant;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -21,6 +26,7 @@ import org.junit.jupiter.api.Test;
 @TestProfile(RealBrokerProfile.class)
 class RealPoolTest extends PlanTest {
     private static final long MIB = 1L << 20;
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     @Test
     void deletedAccountHoldsWhatItsStreamsReserve() {
@@ -72,6 +78,33 @@ class RealPoolTest extends PlanTest {
                 tenant.api().get(tenant.accountPath()).text("public_key"));
         assertThat(RateLimits.fromTags(JwtDecoder.decodeAccount(stored).tags()))
                 .isEqualTo(new RateLimits(400, 50 * MIB, 1000, 30));
+    }
+
+    @Test
+    void rateSetThroughTheApiSlowsAConnectedClientAndDropsNothing() throws Exception {
+        Tenant tenant = Tenant.signedUp(base, "real-slowed");
+        String creds = tenant.api()
+                .post(tenant.accountPath() + "/credentials", Map.of("name", "app"), "Idempotency-Key", "k")
+                .text("creds");
+        Connection client = Nats.connect(RealBrokerResource.nodeUrl(), Nats.staticCredentials(creds.getBytes(UTF_8)));
+        try {
+            Subscription advisories = client.subscribe("$PENSTOCK.ADVISORY.RATE_LIMITED");
+            Subscription received = client.subscribe("a");
+            succeeded(tenant.api().patch(tenant.accountPath(), Map.of("rate_limits", Map.of("messages", 50))));
+            await(() -> "synced".equals(tenant.api().get(tenant.accountPath()).text("sync.state")));
+
+            for (int i = 0; i < 150; i++) {
+                client.publish("a", new byte[0]);
+            }
+            client.flush(PATIENCE);
+
+            assertThat(advisories.nextMessage(PATIENCE).getData())
+                    .asString(UTF_8)
+                    .containsIgnoringWhitespaces("\"rate\":\"messages\",\"limit\":50");
+            await(() -> received.getPendingMessageCount() == 150);
+        } finally {
+            client.close();
+        }
     }
 
     private void enforce(Tenant tenant, String state, String restriction, String reason) {
