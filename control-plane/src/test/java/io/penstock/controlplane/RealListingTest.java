@@ -13,6 +13,8 @@ import io.penstock.controlplane.testing.RealBrokerResource;
 import io.penstock.controlplane.testing.Tenant;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
+import java.net.Socket;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -96,6 +98,41 @@ class RealListingTest extends PlanTest {
         assertThat(preview.text("would_purge.messages")).isEqualTo("3");
     }
 
+    /** A client library cannot send such subjects, so this speaks the protocol itself with a bearer token. */
+    @Test
+    void subjectsThatAreNotUtf8DoNotRepeatPagesOrHideLaterOnes() throws Exception {
+        succeeded(
+                tenant.api().post(tenant.accountPath() + "/streams", Map.of("name", "S", "subjects", List.of("s.>"))));
+        succeeded(setLimits(tenant, tenant.account(), Map.of("bearer_tokens_allowed", true)));
+        String group = succeeded(tenant.api()
+                        .post(
+                                tenant.accountPath() + "/signing-key-groups",
+                                Map.of("name", "raw", "template", Map.of("bearer", true))))
+                .text("id");
+        String jwt = succeeded(tenant.api()
+                        .post(
+                                tenant.accountPath() + "/credentials",
+                                Map.of("name", "raw", "signing_key_group_id", group),
+                                "Idempotency-Key",
+                                "raw"))
+                .text("jwt");
+        await(() -> "synced".equals(tenant.api().get(tenant.accountPath()).text("sync.state")));
+        URI node = URI.create(RealBrokerResource.nodeUrl());
+        try (Socket socket = new Socket(node.getHost(), node.getPort())) {
+            StringBuilder wire = new StringBuilder("CONNECT {\"verbose\":false,\"jwt\":\"" + jwt + "\"}\r\n");
+            List.of("s.a\u00ff1", "s.a\u00ff2", "s.a\u00ff3", "s.b")
+                    .forEach(subject -> wire.append("PUB " + subject + " 0\r\n\r\n"));
+            socket.getOutputStream().write(wire.toString().getBytes(StandardCharsets.ISO_8859_1));
+            await(() -> "4"
+                    .equals(tenant.api()
+                            .get(tenant.accountPath() + "/streams/S")
+                            .text("state.messages")));
+        }
+
+        assertThat(pages("/streams/S/subjects?", "subject"))
+                .containsExactly(List.of("s.a\uFFFD1", "s.a\uFFFD2"), List.of("s.a\uFFFD3", "s.b"));
+    }
+
     private List<List<String>> pages(String path, String field) {
         List<List<String>> pages = new ArrayList<>();
         String cursor = null;
@@ -105,7 +142,7 @@ class RealListingTest extends PlanTest {
                             + (cursor == null ? "" : "&page[after]=" + cursor)));
             pages.add(page.body().path("data").findValuesAsText(field));
             cursor = page.body().at("/page/next").textValue();
-        } while (cursor != null);
+        } while (cursor != null && pages.size() < 10);
         return pages;
     }
 }

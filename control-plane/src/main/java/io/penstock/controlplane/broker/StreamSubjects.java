@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.protocol.Subjects;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.nio.charset.StandardCharsets;
 import java.time.Clock;
@@ -15,6 +16,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,8 +32,10 @@ public class StreamSubjects {
     /** The most subjects that one listing looks at. Each may cost a request, as deleted keys are left out one by one. */
     static final int MAX_VISITED = 5_000;
 
-    /** The most pages that one listing or sum asks for. The broker's pages can be empty under a filter. */
-    static final int MAX_PAGES = 500;
+    /** The most pages that one listing asks for. The broker's pages can be empty under a filter. */
+    static final int MAX_PAGES_LISTED = 50;
+
+    static final int MAX_PAGES_SUMMED = 500;
 
     /** The most subjects of a stream that is listed whole. The broker serves no other account while it sorts them. */
     static final int MAX_LISTED_WHOLE = 100_000;
@@ -40,7 +44,7 @@ public class StreamSubjects {
     static final Duration ASK_AGAIN_AFTER = Duration.ofMinutes(1);
 
     private static final int LARGEST_PAGE = 10_000;
-    private static final int SMALLEST_LATER_PAGE = 100;
+    private static final int SMALLEST_LATER_PAGE = 200;
     private static final Comparator<String> BYTE_ORDER =
             Comparator.comparing(text -> text.getBytes(StandardCharsets.UTF_8), Arrays::compareUnsigned);
 
@@ -53,19 +57,23 @@ public class StreamSubjects {
         this.clock = clock;
     }
 
-    /** The subjects of one stream that match {@code filter}. */
-    public record Query(String account, String stream, String filter) {}
+    /** The subjects of one stream that match {@code filter}. An empty filter matches all, and an invalid one none. */
+    public record Query(String account, String stream, String filter) {
+        public Query {
+            filter = filter.isEmpty() ? ">" : filter;
+        }
+    }
 
     /** A subject and the number of messages that it has. */
     public record Subject(String name, long messages) {}
 
-    /** {@code next} is the subject after which the list goes on, or null at its end. A page can be short and still have one. */
+    /** {@code next} is the broker's cursor, usually a subject, or null at the end. A page can be short and still have one. */
     public record Page<T>(List<T> rows, String next) {}
 
     private record StreamId(String account, String stream) {}
 
     /**
-     * Up to {@code size} rows from the subjects behind {@code after}, which is null at the start.
+     * Up to {@code size} rows from the subjects behind the cursor {@code after}, which is null at the start.
      *
      * @param row empty for a subject that is left out
      */
@@ -73,19 +81,18 @@ public class StreamSubjects {
         List<T> rows = new ArrayList<>();
         String position = after;
         int visited = 0;
-        for (int pages = 0; pages < MAX_PAGES; pages++) {
+        for (int pages = 0; pages < MAX_PAGES_LISTED; pages++) {
             // One row more than the page holds proves that there is a next page.
             Page<Subject> page = read(query, position, pages == 0 ? size + 1 : Math.max(size + 1, SMALLEST_LATER_PAGE));
-            for (Subject subject : page.rows()) {
+            for (int i = 0; i < page.rows().size(); i++) {
                 if (++visited > MAX_VISITED) {
-                    return new Page<>(rows, position);
+                    return new Page<>(rows, cursor(query, position, page, i));
                 }
-                Optional<T> found = row.apply(subject);
+                Optional<T> found = row.apply(page.rows().get(i));
                 if (found.isPresent() && rows.size() == size) {
-                    return new Page<>(rows, position);
+                    return new Page<>(rows, cursor(query, position, page, i));
                 }
                 found.ifPresent(rows::add);
-                position = subject.name();
             }
             position = page.next();
             if (position == null) {
@@ -95,11 +102,23 @@ public class StreamSubjects {
         return new Page<>(rows, position);
     }
 
-    /** The sum over all matching subjects; empty if they take more than {@link #MAX_PAGES} pages. */
+    /** The cursor behind the first {@code count} subjects of the page that was read from {@code start}. */
+    private String cursor(Query query, String start, Page<Subject> page, int count) {
+        if (count == 0) {
+            return start;
+        }
+        String name = page.rows().get(count - 1).name();
+        // A subject that is not UTF-8 arrives with replacement characters. Only the broker has its exact position.
+        return name.contains("\uFFFD")
+                ? Objects.requireNonNullElse(read(query, start, count).next(), name)
+                : name;
+    }
+
+    /** The sum over all matching subjects; empty if they take more than {@link #MAX_PAGES_SUMMED} pages. */
     public OptionalLong sum(Query query, ToLongFunction<Subject> amount) {
         long sum = 0;
         String position = null;
-        for (int pages = 0; pages < MAX_PAGES; pages++) {
+        for (int pages = 0; pages < MAX_PAGES_SUMMED; pages++) {
             Page<Subject> page = read(query, position, LARGEST_PAGE);
             sum += page.rows().stream().mapToLong(amount).sum();
             position = page.next();
@@ -111,6 +130,9 @@ public class StreamSubjects {
     }
 
     private Page<Subject> read(Query query, String after, int limit) {
+        if (!Subjects.isValidPattern(Subjects.fromUtf8(query.filter()))) {
+            return new Page<>(List.of(), null);
+        }
         StreamId id = new StreamId(query.account(), query.stream());
         if (clock.instant().isBefore(listedWholeUntil.getOrDefault(id, Instant.MIN))) {
             return readWhole(query, after);

@@ -36,6 +36,9 @@ public class KvEntries {
     /** Leaves room in the broker's protocol line for the bucket's name and a reply subject. */
     private static final int LONGEST_KEY = 3_500;
 
+    /** Marks a position that is no key. Keys cannot contain a space. */
+    private static final String BROKER_CURSOR = " ";
+
     private static final int LARGEST = 512 << 10;
     private static final String EXPECTED = "Nats-Expected-Last-Subject-Sequence";
 
@@ -203,12 +206,12 @@ public class KvEntries {
                 () -> jetStream.publish(account, subject(bucket, key), headers, new byte[0]));
     }
 
-    /** A page of the keys that have a value. {@code after} and the page's {@code next} are keys, not subjects. */
+    /** A page of the keys that have a value. {@code after} and the page's {@code next} are keys, or {@link #BROKER_CURSOR} and a cursor. */
     StreamSubjects.Page<KvResource.KvKey> keys(String account, String bucket, String filter, String after, int size) {
         String prefix = subject(bucket, "");
         StreamSubjects.Page<KvResource.KvKey> page = subjects.list(
                 new StreamSubjects.Query(account, StreamKind.KV_BUCKET.stream(bucket), prefix + filter),
-                after == null ? null : prefix + after,
+                toCursor(prefix, after),
                 size,
                 subject -> {
                     String key = subject.name().substring(prefix.length());
@@ -216,8 +219,21 @@ public class KvEntries {
                             .filter(value -> !value.marker())
                             .map(_ -> new KvResource.KvKey(key, Long.toString(subject.messages())));
                 });
-        boolean more = page.next() != null && page.next().startsWith(prefix);
-        return new StreamSubjects.Page<>(page.rows(), more ? page.next().substring(prefix.length()) : null);
+        return new StreamSubjects.Page<>(page.rows(), toPosition(prefix, page.next()));
+    }
+
+    private static String toCursor(String prefix, String position) {
+        if (position == null) {
+            return null;
+        }
+        return position.startsWith(BROKER_CURSOR) ? position.substring(BROKER_CURSOR.length()) : prefix + position;
+    }
+
+    private static String toPosition(String prefix, String cursor) {
+        if (cursor == null) {
+            return null;
+        }
+        return cursor.startsWith(prefix) ? cursor.substring(prefix.length()) : BROKER_CURSOR + cursor;
     }
 
     private static Stored stored(JsonNode message) {

@@ -79,7 +79,7 @@ class StreamSubjectsTest {
 
     @Test
     void emptyPagesOfTheBrokerAreFollowedUpToABound() {
-        store(StreamSubjects.MAX_PAGES + 5);
+        store(StreamSubjects.MAX_PAGES_LISTED + 5);
         scannedPerPage = 1;
         Query last = new Query("a", "S", stored.getLast());
 
@@ -87,6 +87,8 @@ class StreamSubjectsTest {
 
         assertThat(first.rows()).isEmpty();
         assertThat(list(last, first.next(), 10).rows()).containsExactly(stored.getLast());
+
+        store(StreamSubjects.MAX_PAGES_SUMMED + 1);
         assertThat(subjects.sum(last, Subject::messages)).isEmpty();
     }
 
