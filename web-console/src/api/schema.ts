@@ -6297,7 +6297,7 @@ export interface components {
             /** @enum {string|null} */
             reason: "payment_overdue" | "budget_exceeded" | "allowance_used" | "abuse" | "legal" | "other" | null;
         };
-        /** @description Each is a number a second on each node, with a burst of one second; -1 is unlimited. A client above a rate is slowed down, and nothing is dropped. */
+        /** @description Each is a number a second on each node, with a burst of one second; -1 is unlimited. A publisher above a rate is slowed down and loses nothing; a connect is delayed, then refused. */
         RateLimits: {
             /**
              * Format: int64

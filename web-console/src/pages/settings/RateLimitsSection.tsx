@@ -50,7 +50,7 @@ export function RateLimitsSection({ account, blocked }: { account: Account; bloc
   return (
     <Section
       title="Rate limits"
-      aside="on each node; faster clients are slowed down, nothing is dropped"
+      aside="on each node; faster publishers are slowed down and lose nothing"
       end={
         <Button size="compact" blocked={blocked} onClick={() => setEditing(true)}>
           Change rate limits
