@@ -113,7 +113,7 @@ final class MemoryCommand implements Callable<Integer> {
         try (AckProbe probe = AckProbe.start(node, replicas);
                 Tenant loud = new Tenant(node, Tenant.LOUD, replicas)) {
             Growth.Outcome outcome = each.push().run(loud, selection.scaled(each.most()));
-            Thread.sleep(selection.seconds(1));
+            Period.elapse(selection.seconds(1));
             AckProbe.Waits waits = probe.take();
             boolean refused = !outcome.reason().isEmpty();
             System.out.printf(

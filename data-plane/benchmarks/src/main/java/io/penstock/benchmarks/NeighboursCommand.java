@@ -81,7 +81,7 @@ final class NeighboursCommand implements Callable<Integer> {
                     Tenant limited = new Tenant(node, Tenant.LIMITED, 1)) {
                 Disturbances free = new Disturbances(loud, node.store(), servers.cli(), selection);
                 Disturbances held = new Disturbances(limited, node.store(), servers.cli(), selection);
-                Thread.sleep(selection.seconds(5));
+                Period.elapse(selection.seconds(5));
                 for (Disturbances.Case each : cases) {
                     whole &= measure(side, each, each.limited() ? held : free, probe);
                 }
@@ -96,14 +96,14 @@ final class NeighboursCommand implements Callable<Integer> {
         try {
             for (int round = 0; round < servers.rounds(); round++) {
                 each.prepare().run(on);
-                Thread.sleep(selection.seconds(1));
+                Period.elapse(selection.seconds(1));
                 probe.take();
-                Thread.sleep(selection.seconds(2));
+                Period.elapse(selection.seconds(2));
                 AckProbe.Waits quiet = probe.take();
                 long begin = System.nanoTime();
                 String done = each.work().run(on);
                 double seconds = (System.nanoTime() - begin) / 1e9;
-                Thread.sleep(AFTERMATH);
+                Period.elapse(AFTERMATH);
                 AckProbe.Waits busy = probe.take();
                 failed += quiet.failed() + busy.failed();
                 rounds.computeIfAbsent(each.name(), _ -> new EnumMap<>(Side.class))
