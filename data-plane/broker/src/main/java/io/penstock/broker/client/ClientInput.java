@@ -53,12 +53,12 @@ public final class ClientInput extends InputHandler {
 
     @Override
     protected long partialBytes() {
-        return parser.bufferedBytes() + connection.session.heldBytes();
+        return (long) parser.bufferedBytes() + connection.session.heldBytes();
     }
 
     @Override
     protected long announcedBytes() {
-        return parser.announcedBytes() + connection.session.heldBytes();
+        return (long) parser.announcedBytes() + connection.session.heldBytes();
     }
 
     // Under TLS 1.3 close_notify ends one direction only, and clients wait for ours before they close the socket.

@@ -6,6 +6,7 @@ import io.penstock.broker.ConnectRequest;
 import io.penstock.broker.Identity;
 import io.penstock.broker.memory.MemoryHolder;
 import io.penstock.broker.memory.MemoryShare;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** What one bound connection has charged to its account: itself, its subscriptions and its reply entries. On its loop. */
 final class SubscriptionMemory implements MemoryHolder {
@@ -22,7 +23,7 @@ final class SubscriptionMemory implements MemoryHolder {
     private boolean exempt;
 
     /** Written by the loop. */
-    private volatile long charged;
+    private final AtomicLong charged = new AtomicLong();
 
     SubscriptionMemory(ClientConnection connection) {
         this.connection = connection;
@@ -51,13 +52,13 @@ final class SubscriptionMemory implements MemoryHolder {
         } else if (!share.tryCharge(bytes)) {
             return false;
         }
-        charged += bytes;
+        charged.addAndGet(bytes);
         return true;
     }
 
     void release(long bytes) {
         if (share != null) {
-            charged -= bytes;
+            charged.addAndGet(-bytes);
             share.release(bytes);
         }
     }
@@ -66,14 +67,14 @@ final class SubscriptionMemory implements MemoryHolder {
     void unbind() {
         if (share != null) {
             share.remove(this);
-            release(charged);
+            release(charged.get());
             share = null;
         }
     }
 
     @Override
     public long held() {
-        return charged;
+        return charged.get();
     }
 
     @Override
