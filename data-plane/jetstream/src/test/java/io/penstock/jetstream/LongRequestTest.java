@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.jetstream.TestingNode.Inbox;
 import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.state.StreamMachine;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -90,7 +91,7 @@ class LongRequestTest {
         assertThat(held()).isEqualTo(10_001);
         assertThat(seen).hasSizeGreaterThan(5);
         for (int i = 1; i < seen.size(); i++) {
-            assertThat(seen.get(i - 1) - seen.get(i)).isLessThanOrEqualTo(2_000);
+            assertThat(seen.get(i - 1) - seen.get(i)).isLessThanOrEqualTo(1_000);
         }
     }
 
@@ -115,6 +116,28 @@ class LongRequestTest {
         node.crash();
         assertThat(node.stream("S").machine().stateHash()).isEqualTo(hash);
         assertThat(held()).isEqualTo(7);
+    }
+
+    @Test
+    void replicasAgreeAfterASlicedPurge() {
+        TestingMembers cluster = new TestingMembers(1, 3, 3, "");
+        cluster.awaitGroups(3);
+        cluster.create("S", 3, "");
+        for (int n = 1; n <= 5_000; n++) {
+            cluster.client.publish("S." + (n % 10 == 0 ? "keep." : "drop.") + n, null, new byte[0], new byte[1]);
+        }
+        cluster.nodes.run(2 * SECOND);
+        assertThat(cluster.api("STREAM.PURGE.S", "{\"filter\":\"S.drop.*\"}")
+                        .get("purged")
+                        .asInt())
+                .isEqualTo(4_500);
+        cluster.nodes.run(SECOND);
+        List<Long> hashes = cluster.members.values().stream()
+                .flatMap(member -> member.host.groups().stream())
+                .flatMap(group -> group.streams().all().stream())
+                .map(StreamMachine::stateHash)
+                .toList();
+        assertThat(hashes).hasSize(3).containsOnly(hashes.getFirst());
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.JsException;
 import java.io.IOException;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
@@ -72,6 +73,10 @@ public final class Restores {
         AccountContext account = request.account();
         LoopContext control = account.loopContext();
         target.check(0);
+        ApiError noMemory = account.memoryRefusal(0);
+        if (noMemory != null) {
+            throw new JsException(noMemory);
+        }
         if (!sessions.enter(account)) {
             throw JsError.STREAM_RESTORE.raise(Sessions.tooMany());
         }

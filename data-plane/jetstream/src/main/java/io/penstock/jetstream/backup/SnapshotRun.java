@@ -13,7 +13,7 @@ import io.penstock.storage.StoredMessage;
 import java.io.IOException;
 import java.io.Serial;
 import java.util.Arrays;
-import java.util.List;
+import java.util.Iterator;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
@@ -21,6 +21,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -82,7 +83,7 @@ public final class SnapshotRun implements LeaderTask {
     private final FrozenMessages messages;
 
     /** State and consumers, which come before the messages. */
-    private final List<ArchiveEntry> head;
+    private final Stream<ArchiveEntry> head;
 
     private final Semaphore slots;
     private final AtomicInteger unanswered = new AtomicInteger();
@@ -98,7 +99,7 @@ public final class SnapshotRun implements LeaderTask {
             String stream,
             SnapshotRequest request,
             FrozenMessages messages,
-            List<ArchiveEntry> head,
+            Stream<ArchiveEntry> head,
             BiConsumer<LeaderTask, String> done) {
         this.done = done;
         this.account = account;
@@ -190,8 +191,8 @@ public final class SnapshotRun implements LeaderTask {
         awaitReceiver();
         try (FrameOutput frames = new FrameOutput(new Chunks())) {
             ArchiveWriter archive = new ArchiveWriter(frames);
-            for (ArchiveEntry entry : head) {
-                archive.write(entry);
+            for (Iterator<ArchiveEntry> entries = head.iterator(); entries.hasNext(); ) {
+                archive.write(entries.next());
             }
             for (StoredMessage m = messages.next(); m != null; m = messages.next()) {
                 archive.write(m);

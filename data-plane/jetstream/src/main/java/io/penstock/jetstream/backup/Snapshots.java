@@ -2,6 +2,7 @@ package io.penstock.jetstream.backup;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
@@ -12,10 +13,12 @@ import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StreamStateInfo;
 import io.penstock.storage.FrozenMessages;
 import io.penstock.storage.StorageException;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** Begins backups: what a stream holds is frozen in one turn of the loop, messages and consumers alike. */
 public final class Snapshots {
@@ -55,14 +58,11 @@ public final class Snapshots {
             sessions.leave(account);
             throw JsError.STREAM_SNAPSHOT.raise(e.getMessage());
         }
-        List<ArchiveEntry> head = new ArrayList<>();
         int consumers = request.noConsumers() ? 0 : machine.consumers().size();
         byte[] state = JetStreamJson.write(show.apply(frozen, consumers));
-        head.add(new ArchiveEntry(ArchiveEntry.STATE, now, 0, 0, state));
-        if (!request.noConsumers()) {
-            machine.finishWork();
-            machine.consumers().forEach(c -> head.add(ConsumerEntry.write(known(stream, c), now)));
-        }
+        Stream<ArchiveEntry> head = Stream.concat(
+                Stream.of(new ArchiveEntry(ArchiveEntry.STATE, now, 0, 0, state)),
+                request.noConsumers() ? Stream.empty() : consumers(stream, now));
         StreamStateInfo shown = show.apply(frozen, machine.consumers().size());
         answer.accept(shown);
         ObjectNode begun = JetStreamJson.object();
@@ -82,13 +82,24 @@ public final class Snapshots {
         stream.attach(run);
     }
 
-    /** What the log knows of a consumer; of one that is not kept there, what the leader knows. */
-    private static ConsumerState known(StreamLeader stream, ConsumerState committed) {
-        if (stream.machine().tracks(committed)) {
-            return committed;
+    /** Freezes the consumers now. The backup's thread encodes them as it reads the answer. */
+    private static Stream<ArchiveEntry> consumers(StreamLeader stream, long now) {
+        StreamMachine machine = stream.machine();
+        machine.finishWork();
+        Collection<ConsumerState> committed = machine.consumerTable().snapshot();
+        Map<String, ConsumerState> leaderOnly = new HashMap<>();
+        for (ConsumerState consumer : committed) {
+            if (!machine.tracks(consumer)) {
+                leaderOnly.put(consumer.name(), live(stream, consumer.name()));
+            }
         }
-        ConsumerState live = stream.consumer(committed.name()).live().copy();
-        var loop = stream.group().loop();
+        return committed.stream().map(c -> ConsumerEntry.write(leaderOnly.getOrDefault(c.name(), c), now));
+    }
+
+    /** What the leader knows of a consumer whose progress is not in the log. */
+    private static ConsumerState live(StreamLeader stream, String name) {
+        ConsumerState live = stream.consumer(name).live().copy();
+        GroupLoop loop = stream.group().loop();
         live.pending().shiftDeadlines(loop.now() - loop.steady());
         return live;
     }

@@ -18,8 +18,8 @@ import java.util.List;
  */
 public record PurgeRecord(SubjectFilter filter, long below, long keep, long from) {
 
-    private static final int SLICE = 2_000;
-    private static final int SLICE_OF_FEW_SUBJECTS = 8_000;
+    private static final int SLICE = 1_000;
+    private static final int SLICE_OF_FEW_SUBJECTS = 4_000;
     private static final int FEW_SUBJECTS = 1_000;
 
     /** How many messages one record should remove at most. Removal updates the subject's entry, which may be on disk. */

@@ -111,7 +111,8 @@ final class Purge implements SlicedRequest.Work {
 
     private Next nextSlice(StreamStore store, SlicedRequest request) {
         int most = PurgeRecord.slice(store);
-        int messages = Slices.messages(filter);
+        // Each message is read twice, to count and to purge.
+        int messages = filter.isAll() ? most : Slices.messages(filter) / 2;
         long end = Math.min(to, store.sliceEnd(from, messages));
         long matches = store.pending(filter, from, end, false);
         while (matches > most && messages > most) {

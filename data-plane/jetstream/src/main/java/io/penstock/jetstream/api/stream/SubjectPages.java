@@ -102,6 +102,9 @@ public final class SubjectPages {
         private int bytes;
         private int scanned;
 
+        /** Set off the loop, and read in the step after that. */
+        private byte[] reply;
+
         Page(ApiCall call, Request request) {
             this.call = call;
             this.filter = SubjectFilter.of(Subjects.fromUtf8(request.filter()));
@@ -112,6 +115,10 @@ public final class SubjectPages {
 
         @Override
         public SlicedRequest.Next step(StreamStore store, SlicedRequest request) {
+            if (reply != null) {
+                Responder.encoded(call, reply);
+                return SlicedRequest.Next.DONE;
+            }
             after = store.subjects(filter, prefix, after, Slices.SUBJECTS, this::add);
             scanned += Slices.SUBJECTS;
             if (after != null && hasRoom() && scanned < MAX_SCANNED) {
@@ -119,6 +126,9 @@ public final class SubjectPages {
             }
             if (after != null && hasMore(store)) {
                 fields.put("next", cursorOf(after));
+            }
+            if (subjects.size() > DEFAULT_LIMIT) {
+                return request.after(() -> reply = Responder.encode(ResponseTypes.STREAM_SUBJECTS, fields));
             }
             Responder.ok(call, ResponseTypes.STREAM_SUBJECTS, fields);
             return SlicedRequest.Next.DONE;
