@@ -60,7 +60,6 @@ public final class Repairs {
     }
 
     private final GroupContext group;
-    private final PeerRequests peers;
     private final RepairCounts counts;
 
     /** Hears that a stream, which may be null, began or ceased to be repaired. */
@@ -81,7 +80,6 @@ public final class Repairs {
 
     public Repairs(GroupContext group, PeerRequests peers, RepairCounts counts, Consumer<StreamMachine> changed) {
         this.group = group;
-        this.peers = peers;
         this.counts = counts;
         this.changed = changed;
         this.succession = new Succession(group, peers, counts, () -> copies);
