@@ -31,6 +31,7 @@ class JetStreamMetricsWireTest {
             Awaitility.await()
                     .atMost(Duration.ofSeconds(60))
                     .untilAsserted(() -> assertThat(node.get("metrics").body())
+                            .containsPattern("penstock_jetstream_publish_seconds_count [1-9]")
                             .containsPattern("penstock_jetstream_api_request_seconds_count [1-9]")
                             .containsPattern("penstock_jetstream_loop_turn_seconds_count [1-9]")
                             .containsPattern("penstock_journal_sync_seconds_count [1-9]")
