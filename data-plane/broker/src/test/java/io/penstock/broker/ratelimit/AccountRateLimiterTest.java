@@ -21,7 +21,7 @@ class AccountRateLimiterTest {
     private static final long SECOND = 1_000_000_000L;
 
     /** The clock overflows during the tests, as {@link System#nanoTime} may. */
-    private static final long START = Long.MAX_VALUE - SECOND / 2;
+    private static final long START = Math.subtractExact(Long.MAX_VALUE, SECOND / 2);
 
     private final AccountRateLimiter account = new AccountRateLimiter();
 
