@@ -14,7 +14,7 @@ class RightsTest {
     private static final String P1 = "proj_1";
     private static final String P2 = "proj_2";
 
-    /** The table of docs/internals/control-plane.md: o owner, a admin, d developer, v viewer, b billing. */
+    /** The table of docs/guide/people-and-roles.md: o owner, a admin, d developer, v viewer, b billing. */
     private static final String TABLE = """
             organization:read o a d v b
             organization:write o

@@ -25,7 +25,7 @@ final class ClusterCommand implements Callable<Integer> {
         /** On the disks of a majority. */
         FSYNC("", "sync_interval: always"),
         /** In the memory of a majority; the disk follows within two minutes. */
-        ASYNC("sync_interval: 2m", "");
+        ASYNC("sync_interval: \"2m\"", "");
 
         private final String ours;
         private final String reference;

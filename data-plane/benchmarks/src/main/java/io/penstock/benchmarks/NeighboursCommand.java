@@ -71,7 +71,7 @@ final class NeighboursCommand implements Callable<Integer> {
     /** Returns whether every case ran and every publish of the quiet account was stored. */
     private boolean measure(Side side, List<Disturbances.Case> cases) throws IOException, InterruptedException {
         String limits = cases.stream().anyMatch(Disturbances.Case::limited) ? "rate_limits { " + rateLimits + " }" : "";
-        String block = "sync_interval: " + (fsync ? "always" : "2m") + "\n" + (side == Side.OURS ? jetStream : "");
+        String block = "sync_interval: " + (fsync ? "always" : "\"2m\"") + "\n" + (side == Side.OURS ? jetStream : "");
         boolean whole = true;
         try (Cluster cluster = Cluster.start(
                 servers.executable(side), 1, new Node.Settings(block, Tenant.accounts(limits), Map.of()))) {

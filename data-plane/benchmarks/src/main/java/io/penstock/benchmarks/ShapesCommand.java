@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
             "loops: our server with two loops against one, on eight streams."
         })
 final class ShapesCommand implements Callable<Integer> {
-    private static final String NO_FSYNC = "jetstream { store_dir: \"@STORE@\", sync_interval: 2m }\n";
+    private static final String NO_FSYNC = "jetstream { store_dir: \"@STORE@\", sync_interval: \"2m\" }\n";
     private static final int CHUNK_BYTES = 128 << 10;
     private static final int LOOP_STREAMS = 8;
 
@@ -229,7 +229,7 @@ final class ShapesCommand implements Callable<Integer> {
         return Cluster.start(
                 servers.executable(Side.OURS),
                 1,
-                new Node.Settings("sync_interval: 2m, loops: " + loops, "", Map.of()));
+                new Node.Settings("sync_interval: \"2m\", loops: " + loops, "", Map.of()));
     }
 
     private double independentStreams(Cluster cluster, int loops) throws IOException, InterruptedException {

@@ -20,13 +20,13 @@ class LateRequestTest {
         nodes.create("S", "\"subjects\":[\"s.>\"]");
         nodes.publish("s.1", "x", "id");
         StreamLeader stream = nodes.stream("S");
-        purge(stream, stream.since() - 1);
+        purge(stream.since() - 1);
         assertThat(messages()).isEqualTo(1);
-        purge(stream, stream.since());
+        purge(stream.since());
         assertThat(messages()).isZero();
     }
 
-    private void purge(StreamLeader stream, long heard) {
+    private void purge(long heard) {
         JetStreamOptions options =
                 JetStreamOptions.builder(Path.of("unused"), "any").build();
         new JsApi(options, new Sessions())

@@ -168,10 +168,12 @@ class LargeStreamTest {
         apply(stream, consumer("first", EXPLICIT + ",'filter_subject':'other'"));
         long estimate = stream.memoryBytes();
         long heap = heap();
-        grow.accept(stream);
-        double ratio = (double) (stream.memoryBytes() - estimate) / (heap() - heap);
-        Reference.reachabilityFence(stream);
-        return ratio;
+        try {
+            grow.accept(stream);
+            return (double) (stream.memoryBytes() - estimate) / (heap() - heap);
+        } finally {
+            Reference.reachabilityFence(stream);
+        }
     }
 
     @Test

@@ -84,10 +84,12 @@ public final class JournalGroup {
 
     /**
      * As {@link #append}, by a caller with nothing else to do: when nobody is writing it writes and forces itself and
-     * the listener hears on this thread, before the call returns. On a disk whose forces are slow it does not.
+     * the listener hears on this thread, before the call returns. It does not when the entry needs a force and forces are slow.
      */
     public void appendHere(JournalEntry entry, boolean async) {
-        journal.append(List.of(toFrame(entry, !async, null)), journal.usualForceNanos() < QUICK_FORCE_NANOS);
+        boolean forced = !async && journal.options().sync() == SyncPolicy.ALWAYS;
+        boolean quick = !forced || journal.usualForceNanos() < QUICK_FORCE_NANOS;
+        journal.append(List.of(toFrame(entry, !async, null)), quick);
     }
 
     /**
