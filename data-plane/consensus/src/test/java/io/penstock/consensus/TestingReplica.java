@@ -17,7 +17,7 @@ import java.util.function.LongConsumer;
 /** A replica of a group in a {@link TestingCluster}: Raft but for the elections, which the cluster decides. */
 final class TestingReplica implements RaftGroup {
     private static final long HEARTBEAT = 50_000_000L;
-    private static final long READ_PATIENCE = 3_000_000_000L;
+
     private static final int BATCH = 16;
 
     /** Answers to an append that is not taken: there is a newer term; or what comes before it is not there. */
@@ -54,7 +54,7 @@ final class TestingReplica implements RaftGroup {
     private final Map<String, Long> match = new HashMap<>();
     private final Map<String, Long> seen = new HashMap<>();
     private final ArrayDeque<Change> changes = new ArrayDeque<>();
-    private final ArrayDeque<Change> reads = new ArrayDeque<>();
+    final TestingReads reads;
     final TestingLease lease = new TestingLease(this);
 
     TestingReplica(
@@ -70,6 +70,7 @@ final class TestingReplica implements RaftGroup {
         this.snapshots = snapshots;
         this.life = node.life;
         this.loop = loop;
+        this.reads = new TestingReads(this, cluster, loop);
         boolean fresh = !node.disk.containsKey(group);
         this.stored = node.disk.computeIfAbsent(group, key -> new TestingStoredLog());
         if (fresh) {
@@ -276,72 +277,16 @@ final class TestingReplica implements RaftGroup {
 
     @Override
     public CompletionStage<Long> readIndex() {
-        CompletableFuture<Long> done = new CompletableFuture<>();
-        later(READ_PATIENCE, () -> {
-            if (!done.isDone()) {
-                loop.execute(() -> fail(done, "the leader did not answer in time"));
-            }
-        });
-        if (leading) {
-            confirmRead(commit, done);
-        } else if (leader.isEmpty()) {
-            return fail(done, "no leader is known");
-        } else {
-            String asked = leader;
-            Runnable lost = () -> loop.execute(() -> fail(done, "the leader did not answer"));
-            cluster.sendSurely(
-                    node.name,
-                    asked,
-                    () -> {
-                        TestingReplica other = cluster.node(asked).replicas.get(group);
-                        if (other == null || other.role != Role.LEADER) {
-                            lost.run();
-                            return;
-                        }
-                        CompletableFuture<Long> theirs = new CompletableFuture<>();
-                        var _ = theirs.whenComplete((index, failure) -> {
-                            if (failure != null) {
-                                lost.run();
-                            } else {
-                                cluster.sendSurely(asked, node.name, () -> awaitApplied(index, done), lost);
-                            }
-                        });
-                        other.confirmRead(other.commit, theirs);
-                    },
-                    lost);
-        }
-        return done;
+        return reads.readIndex(leading);
     }
 
-    /** A leader must hear from a majority that it still is one. */
-    private void confirmRead(long index, CompletableFuture<Long> done) {
-        long term = stored.term;
-        loop.schedule(200_000 + cluster.random().nextInt(2_000_000), () -> {
-            boolean valid = role == Role.LEADER && leading && term == cluster.newestTerm(group) && hasQuorum();
-            if (valid) {
-                awaitApplied(index, done);
-            } else {
-                fail(done, "group " + group + " is not led from here");
-            }
-        });
+    long commitIndex() {
+        return commit;
     }
 
-    private void awaitApplied(long index, CompletableFuture<Long> done) {
-        CompletableFuture<Void> reached = new CompletableFuture<>();
-        var _ = reached.whenComplete((nothing, failure) -> {
-            if (failure == null) {
-                done.complete(index);
-            } else {
-                done.completeExceptionally(failure);
-            }
-        });
-        loop.execute(() -> {
-            if (applied >= index) {
-                reached.complete(null);
-            } else {
-                reads.add(new Change(index, reached));
-            }
-        });
+    /** Whether a majority would confirm that this replica leads in that term. */
+    boolean stillLeads(long term) {
+        return role == Role.LEADER && leading && term == cluster.newestTerm(group) && hasQuorum();
     }
 
     @Override
@@ -349,7 +294,7 @@ final class TestingReplica implements RaftGroup {
         // The dice elect here: no order of theirs may be relied upon.
     }
 
-    private static <T> CompletionStage<T> fail(CompletableFuture<T> done, String reason) {
+    static <T> CompletionStage<T> fail(CompletableFuture<T> done, String reason) {
         done.completeExceptionally(new IllegalStateException(reason));
         return done;
     }
@@ -522,7 +467,7 @@ final class TestingReplica implements RaftGroup {
         });
     }
 
-    private void later(long delay, Runnable task) {
+    void later(long delay, Runnable task) {
         cluster.at(delay, () -> {
             if (node.life == life && !closed) {
                 task.run();
@@ -785,9 +730,7 @@ final class TestingReplica implements RaftGroup {
         if (applied > before) {
             machine.applied(applied);
         }
-        while (!reads.isEmpty() && reads.peek().index <= applied) {
-            reads.remove().done.complete(null);
-        }
+        reads.applied(applied);
         commit(commit);
     }
 
