@@ -10,7 +10,7 @@ public final class DamagedStreams implements StorageListener {
     private final StorageListener events;
 
     /** Set before any stream is opened. */
-    private volatile HostedGroup engine;
+    private volatile HostedGroup hosted;
 
     /** @param events hears everything too */
     public DamagedStreams(StorageListener events) {
@@ -18,13 +18,13 @@ public final class DamagedStreams implements StorageListener {
     }
 
     public void of(HostedGroup owner) {
-        engine = owner;
+        hosted = owner;
     }
 
     @Override
     public void damaged(String file, long offset, String detail) {
         events.damaged(file, offset, detail);
-        HostedGroup owner = engine;
+        HostedGroup owner = hosted;
         // Indexes and manifests mend themselves, or the stream cannot be opened, which is told otherwise.
         if (owner != null && StoreDirectory.isSegment(Path.of(file))) {
             long id = StoreDirectory.incarnationOf(Path.of(file));

@@ -102,14 +102,14 @@ public final class PlacementGroups implements GroupHosting {
         log.preferLeaders(assignment.ranked());
         Checkpointer checkpointer = new Checkpointer(host.loop(), log, journalBytes, stores, policy);
         CheckpointParts parts = new CheckpointedStreams(checkpointer, room);
-        HostedGroup engine = host.open(group, log, stores, parts);
-        snapshots.of(engine::replaceStreams);
-        engine.copies(new GroupCopies(
-                engine.context(), host.hosts().groups(), stores.transfer(), parts, PlacementGroups::background));
-        damage.of(engine);
+        HostedGroup hosted = host.open(group, log, stores, parts);
+        snapshots.of(hosted::replaceStreams);
+        hosted.copies(new GroupCopies(
+                hosted.context(), host.hosts().groups(), stores.transfer(), parts, PlacementGroups::background));
+        damage.of(hosted);
         groups.put(group, new Open(log, stores, checkpointer));
         LOG.info("takes part in group {}", group);
-        engine.start();
+        hosted.start();
         return !lost;
     }
 
@@ -169,7 +169,7 @@ public final class PlacementGroups implements GroupHosting {
         return done;
     }
 
-    /** Ends checkpoints, logs and stores, once the engines have stopped. Not on the loop. */
+    /** Ends checkpoints, logs and stores, once the groups have stopped. Not on the loop. */
     public void close() {
         for (Open open : new ArrayList<>(groups.values())) {
             open.checkpointer.close();

@@ -33,32 +33,32 @@ public final class InfoWithoutQuorum {
      * @return false when the request is another, there is no replica here, or a leader is or can be elected
      */
     public static boolean answer(ApiCall call, String type, StreamAssignment assignment) {
-        HostedGroup engine = call.account().host().group(assignment.group());
-        if (!type.equals(TYPE) || engine == null || !lacksQuorum(engine.context()) || Calls.levelTooHigh(call)) {
+        HostedGroup hosted = call.account().host().group(assignment.group());
+        if (!type.equals(TYPE) || hosted == null || !lacksQuorum(hosted.context()) || Calls.levelTooHigh(call)) {
             return false;
         }
-        StreamMachine stream = engine.streams().byGeneration(assignment.generation());
+        StreamMachine stream = hosted.streams().byGeneration(assignment.generation());
         if (stream == null
                 || stream.phase() == Phase.IMPORTING
-                || engine.streams().repairing(stream.id())) {
+                || hosted.streams().repairing(stream.id())) {
             return false;
         }
         try {
             Requests.StreamInfoRequest request = Calls.optional(
                     call,
                     Requests.StreamInfoRequest.class,
-                    engine.context().options().strict());
-            StreamRequests.info(call, request, engine.context(), stream);
+                    hosted.context().options().strict());
+            StreamRequests.info(call, request, hosted.context(), stream);
         } catch (InvalidJsonException e) {
             Responder.error(call, TYPE, JsError.INVALID_JSON.of(e.getMessage()));
         }
         return true;
     }
 
-    private static boolean lacksQuorum(GroupContext engine) {
-        if (engine.isStopped()
-                || engine.assignments().expelled()
-                || !(engine.log() instanceof RaftGroup group)
+    private static boolean lacksQuorum(GroupContext hosted) {
+        if (hosted.isStopped()
+                || hosted.assignments().expelled()
+                || !(hosted.log() instanceof RaftGroup group)
                 || !group.leader().isEmpty()) {
             return false;
         }

@@ -17,7 +17,7 @@ import java.util.List;
 public final class ClusterViews {
     private ClusterViews() {}
 
-    /** The group of an engine as this node sees it; null on a node alone. */
+    /** A group as this node sees it; null on a node alone. */
     public static ClusterInfo of(GroupContext group) {
         if (!group.clustered()) {
             return null;
