@@ -81,7 +81,7 @@ final class Growth {
                             RequestLoad.untilRefused(1, 1, (number, slot) -> tenant.consumer("grow", name, more)))
                     .reason();
             for (int batch = 0; batch < batches && refusal.isEmpty(); batch++) {
-                refusal = fetch(connection, name);
+                refusal = fetch(connection, name, true);
             }
             if (!refusal.isEmpty()) {
                 return new Outcome(connection.deliveries(), refusal);
@@ -90,19 +90,26 @@ final class Growth {
         return new Outcome(connection.deliveries(), "");
     }
 
-    /** Returns the status that ended the pull before its batch was full; empty when none did. */
-    private static String fetch(ApiConnection connection, String consumer) throws IOException, InterruptedException {
+    /**
+     * Returns the status that ended the pull before its batch was full; empty when none did. A pull that waits when the
+     * bound is reached expires, as at {@code max_ack_pending}; the next one is told the reason.
+     */
+    private static String fetch(ApiConnection connection, String consumer, boolean again)
+            throws IOException, InterruptedException {
         long wanted = connection.deliveries() + BATCH;
         BlockingQueue<String> ended = new LinkedBlockingQueue<>();
         connection.request(
                 "$JS.API.CONSUMER.MSG.NEXT.grow." + consumer,
-                ("{\"batch\":" + BATCH + ",\"expires\":20000000000}").getBytes(StandardCharsets.UTF_8),
+                ("{\"batch\":" + BATCH + ",\"expires\":5000000000}").getBytes(StandardCharsets.UTF_8),
                 (status, body) -> ended.add(RequestLoad.problem(status, body)));
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
         while (connection.deliveries() < wanted) {
             String status = ended.poll(2, TimeUnit.MILLISECONDS);
             if (status != null && status.startsWith("NATS/1.0 409")) {
                 return status;
+            }
+            if (again && status != null && status.startsWith("NATS/1.0 408")) {
+                return fetch(connection, consumer, false);
             }
             if (status != null || System.nanoTime() - deadline > 0) {
                 throw new IOException(String.format(
