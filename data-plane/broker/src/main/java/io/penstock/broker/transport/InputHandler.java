@@ -45,6 +45,10 @@ public abstract class InputHandler extends ChannelInboundHandlerAdapter {
     private final List<Runnable> afterInput = new ArrayList<>(0);
     private int offset;
     private long deferredBytes;
+
+    /** The loop's spare array while it is the first of {@link #deferred}; otherwise null. */
+    private byte[] borrowed;
+
     private Decoder decoder;
     private int pauses;
     private boolean turnEnded;
@@ -120,8 +124,7 @@ public abstract class InputHandler extends ChannelInboundHandlerAdapter {
                 position = parse(input.array(), position, to);
             }
             if (position < length && !connection.isClosing()) {
-                deferred.add(input.rest(position));
-                deferredBytes += length - position;
+                defer(input, position, length - position);
             }
         } finally {
             input.close();
@@ -129,6 +132,23 @@ public abstract class InputHandler extends ChannelInboundHandlerAdapter {
         while (deferredBytes > DEFERRED_BY_TURNS && pauses == 0 && !connection.isClosing()) {
             setStopped(false);
             parseDeferred();
+        }
+    }
+
+    private void defer(ReadBuffer input, int position, int count) {
+        byte[] lent = deferred.isEmpty() && pauses == 0 ? input.lendRest(position) : null;
+        if (lent != null) {
+            borrowed = lent;
+            offset = lent.length - count;
+        }
+        deferred.add(lent == null ? input.rest(position) : lent);
+        deferredBytes += count;
+    }
+
+    private void giveBack() {
+        if (borrowed != null) {
+            lane.readBuffer().giveBack(borrowed);
+            borrowed = null;
         }
     }
 
@@ -148,18 +168,20 @@ public abstract class InputHandler extends ChannelInboundHandlerAdapter {
         if (end == first.length) {
             deferred.poll();
             offset = 0;
+            giveBack();
         }
     }
 
     /** Takes away the input that waits, for a decoder that was put in front of this handler meanwhile. */
     protected final ByteBuf takeDeferred() {
-        ByteBuf all = Unpooled.wrappedBuffer(deferred.toArray(byte[][]::new)).skipBytes(offset);
+        ByteBuf all = Unpooled.copiedBuffer(deferred.toArray(byte[][]::new)).skipBytes(offset);
         discard();
         return all;
     }
 
     final void discard() {
         deferred.clear();
+        giveBack();
         offset = 0;
         deferredBytes = 0;
     }

@@ -14,6 +14,9 @@ public final class ReadBuffer implements InputSource {
 
     private final byte[] array = new byte[CAPACITY];
 
+    /** Keeps the rest of a read until its connection's next turn, so that a flood allocates nothing. Null while lent. */
+    private byte[] spare = new byte[CAPACITY];
+
     /** Null between reads. */
     private ByteBuf bytes;
 
@@ -64,6 +67,20 @@ public final class ReadBuffer implements InputSource {
         byte[] copy = new byte[length - from];
         bytes.getBytes(base + from, copy);
         return copy;
+    }
+
+    /** As {@link #rest}, at the end of the spare array; null when another connection has that. */
+    byte[] lendRest(int from) {
+        byte[] lent = spare;
+        if (lent != null) {
+            spare = null;
+            bytes.getBytes(base + from, lent, CAPACITY - (length - from), length - from);
+        }
+        return lent;
+    }
+
+    void giveBack(byte[] lent) {
+        spare = lent;
     }
 
     @Override
