@@ -228,6 +228,10 @@ class ClusterSyncTraceWireTest {
                 String body = "mark-%04d-".formatted(i).repeat(MESSAGE_BYTES / 10);
                 client.send("PUB C.x " + body.length() + "\r\n" + body + "\r\n");
                 client.ping();
+                if (i % 20 == 19) {
+                    // The traced node is slow. Far behind, it would get a snapshot and its journal would not grow.
+                    nodes.awaitWhole(0, "C", 3);
+                }
             }
         }
     }
