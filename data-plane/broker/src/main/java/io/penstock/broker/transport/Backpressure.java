@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  *   waiting bytes of the receiver
  *   up to 1 MiB          nothing happens
  *   up to 75 % of max    publishers wait until it has caught up, 2 ms at most, and not again before it has
- *   up to max            publishers are stalled 2 ms a burst, at max 5 ms
+ *   up to max            publishers are stalled after each burst, see {@link Stall}
  *   above max            the receiver is a slow consumer and is closed
  * </pre>
  *
@@ -84,7 +84,8 @@ public final class Backpressure {
         }
         boolean crowded = !dropsWhenLate && connection.outbound.share().isUnderPressure();
         if (late || crowded) {
-            publisher.backpressure.stall(crowded || pending >= maxPending ? LONG_STALL_NANOS : STALL_NANOS);
+            publisher.backpressure.stall(
+                    connection, pending, crowded || pending >= maxPending ? LONG_STALL_NANOS : STALL_NANOS);
         } else if (!lagging) {
             publisher.backpressure.waitFor(this);
         }
@@ -135,18 +136,26 @@ public final class Backpressure {
         holds.remove(ReadHolds.RECEIVER);
     }
 
-    private void stall(long nanos) {
+    private void stall(SocketConnection receiver, long pending, long stepNanos) {
         if (stallTimer == null) {
             connection.stalled();
             holds.add(ReadHolds.STALLED);
-            stallTimer = connection.lane.loop.schedule(
-                    () -> {
+            waitStep(receiver, new Stall(pending), stepNanos);
+        }
+    }
+
+    private void waitStep(SocketConnection receiver, Stall stall, long stepNanos) {
+        stallTimer = connection.lane.loop.schedule(
+                () -> {
+                    if (stall.continues(stepNanos, receiver.outbound.pending())) {
+                        waitStep(receiver, stall, stepNanos);
+                    } else {
                         stallTimer = null;
                         holds.remove(ReadHolds.STALLED);
-                    },
-                    nanos,
-                    TimeUnit.NANOSECONDS);
-        }
+                    }
+                },
+                stepNanos,
+                TimeUnit.NANOSECONDS);
     }
 
     /** Waits until the inbox of another loop is short again. */
