@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -72,13 +73,15 @@ final class NatsBench {
 
     /** Waits for the end and reads the figures. */
     Figures await() throws IOException, InterruptedException {
+        // Killing it by its handle leaves the output readable.
+        var limit = CompletableFuture.runAsync(
+                process.toHandle()::destroyForcibly,
+                CompletableFuture.delayedExecutor(LIMIT_SECONDS, TimeUnit.SECONDS));
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        if (!process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)) {
-            process.destroyForcibly();
-            throw new IOException("nats " + command + " did not end in " + LIMIT_SECONDS + " s");
-        }
-        if (process.exitValue() != 0) {
-            throw new IOException("nats " + command + " failed:\n" + output);
+        int status = process.waitFor();
+        limit.cancel(false);
+        if (status != 0) {
+            throw new IOException("nats " + command + " failed, or did not end in " + LIMIT_SECONDS + " s:\n" + output);
         }
         return parse(output);
     }
