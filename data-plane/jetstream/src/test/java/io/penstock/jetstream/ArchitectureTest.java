@@ -38,6 +38,8 @@ class ArchitectureTest {
             ".api.consumer",
             ".api.request",
             ".host",
+            ".sourcing",
+            ".schedule",
             ".backup",
             ".move",
             ".repair",

@@ -1,9 +1,11 @@
 package io.penstock.jetstream;
 
+import io.penstock.jetstream.account.Interest;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.group.GroupName;
 import io.penstock.jetstream.host.GroupHost;
+import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.Collection;
 import java.util.List;
@@ -30,6 +32,11 @@ final class TestingView implements Assignments {
     @Override
     public boolean upToDate(String other) {
         return !nodes.ofLastRelease.contains(other);
+    }
+
+    @Override
+    public boolean clusterUpToDate() {
+        return nodes.ofLastRelease.isEmpty();
     }
 
     /** Changes come in their order, however late. */
@@ -69,6 +76,28 @@ final class TestingView implements Assignments {
     public Collection<StreamAssignment> inGroup(String group) {
         return streams.values().stream()
                 .filter(a -> a.group().equals(group) || a.target().equals(group))
+                .toList();
+    }
+
+    @Override
+    public Iterable<StreamAssignment> ofAccount(String account) {
+        return List.copyOf(streams.values());
+    }
+
+    @Override
+    public StreamAssignment taking(String account, String subject) {
+        return streams.values().stream()
+                .filter(a -> Interest.covers(a.config().subjects(), Subjects.fromUtf8(subject)))
+                .findFirst()
+                .orElse(null);
+    }
+
+    @Override
+    public List<String> mirrorsOf(String account, String origin) {
+        return streams.values().stream()
+                .filter(a -> a.config().mirror() != null
+                        && a.config().mirror().name().equals(origin))
+                .map(StreamAssignment::stream)
                 .toList();
     }
 

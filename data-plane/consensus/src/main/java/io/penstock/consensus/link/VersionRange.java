@@ -10,8 +10,11 @@ public record VersionRange(int lowest, int highest) {
     /** From this version on, large frames are sent in fragments. */
     public static final int FRAGMENTS = 2;
 
+    /** From this version on, nodes know the records of mirrors, sources, schedules, counters and dead letters. */
+    public static final int SOURCING = 3;
+
     /** What this release supports. */
-    public static final VersionRange SUPPORTED = new VersionRange(FIRST, FRAGMENTS);
+    public static final VersionRange SUPPORTED = new VersionRange(FIRST, SOURCING);
 
     public VersionRange {
         if (lowest < FIRST || highest < lowest || highest > 255) {

@@ -12,8 +12,17 @@ public interface Assignments {
     /** The assignment of a stream, or null. */
     StreamAssignment get(String account, String stream);
 
-    /** The streams of a group, and those on their way to it. */
+    /** The streams of a group, and those on their way to it. Later changes do not affect the result. */
     Collection<StreamAssignment> inGroup(String group);
+
+    /** An account's streams in the order of their names. Later changes do not affect the result. */
+    Iterable<StreamAssignment> ofAccount(String account);
+
+    /** The stream whose subjects match this literal UTF-8 subject, or null. */
+    StreamAssignment taking(String account, String subject);
+
+    /** The sorted names of the account's streams whose mirror has this name. */
+    List<String> mirrorsOf(String account, String origin);
 
     /**
      * The last entry of the metadata's log this node has applied: a stream of an older generation that has no assignment
@@ -23,6 +32,14 @@ public interface Assignments {
 
     /** Whether a node is this one, or is linked to it with version 2 or later of the peer protocol. */
     default boolean upToDate(String node) {
+        return false;
+    }
+
+    /**
+     * Whether every node of the cluster has been seen with version 3 or later of the peer protocol. It stays true while
+     * nodes are down.
+     */
+    default boolean clusterUpToDate() {
         return false;
     }
 

@@ -2,6 +2,7 @@ package io.penstock.jetstream.cluster;
 
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.RaftGroup;
+import io.penstock.consensus.link.VersionRange;
 import io.penstock.jetstream.account.PeerViews;
 import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.assignment.StreamAssignment;
@@ -21,7 +22,7 @@ import java.util.function.Consumer;
 
 /** The metadata as one loop has heard it; it changes only between that loop's tasks. Owned by that loop. */
 final class AssignmentView implements Assignments {
-    /** What all views of a node share. The machine and the requests are used by messages to the control loop. */
+    /** What all views of a node share. The machine's log and the requests are used by messages to the control loop. */
     record Node(
             GroupLoop control,
             MetaMachine machine,
@@ -59,6 +60,23 @@ final class AssignmentView implements Assignments {
     }
 
     @Override
+    public Iterable<StreamAssignment> ofAccount(String account) {
+        return state.accountStreams(account)::iterator;
+    }
+
+    /** The node's subject index may be a few entries ahead of this loop. */
+    @Override
+    public StreamAssignment taking(String account, String subject) {
+        String name = node.machine().overlapping(account, subject, null);
+        return name == null ? null : state.stream(account, name);
+    }
+
+    @Override
+    public List<String> mirrorsOf(String account, String origin) {
+        return state.accountStreams(account).mirrorsOf(origin);
+    }
+
+    @Override
     public long appliedIndex() {
         return state.origin() + index;
     }
@@ -66,6 +84,11 @@ final class AssignmentView implements Assignments {
     @Override
     public boolean upToDate(String peer) {
         return node.rpc().upToDate(peer);
+    }
+
+    @Override
+    public boolean clusterUpToDate() {
+        return state.clusterVersion() >= VersionRange.SOURCING;
     }
 
     @Override

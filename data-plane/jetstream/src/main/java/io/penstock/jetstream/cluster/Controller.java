@@ -1,5 +1,7 @@
 package io.penstock.jetstream.cluster;
 
+import io.penstock.consensus.Replica;
+import io.penstock.consensus.link.VersionRange;
 import io.penstock.jetstream.cluster.membership.ClusterFormation;
 import io.penstock.jetstream.cluster.membership.ClusterSettings;
 import io.penstock.jetstream.cluster.meta.GroupEntry;
@@ -13,6 +15,7 @@ import io.penstock.jetstream.cluster.placement.Relocations;
 import io.penstock.jetstream.cluster.rpc.PeerRequest;
 import io.penstock.jetstream.cluster.rpc.PeerRpc;
 import java.util.List;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +29,7 @@ public final class Controller {
     private final ClusterSettings settings;
     private final MetaMachine machine;
     private final ClusterFormation formation;
+    private final PeerRpc rpc;
     private final GroupPlacer placer;
     private final ReplicaChanges replicas;
     private final LeaderTransfers transfers;
@@ -36,12 +40,14 @@ public final class Controller {
             ClusterSettings settings,
             MetaMachine machine,
             ClusterFormation formation,
+            PeerRpc rpc,
             GroupPlacer placer,
             ReplicaChanges replicas,
             LeaderTransfers transfers) {
         this.settings = settings;
         this.machine = machine;
         this.formation = formation;
+        this.rpc = rpc;
         this.placer = placer;
         this.replicas = replicas;
         this.transfers = transfers;
@@ -49,7 +55,7 @@ public final class Controller {
     }
 
     /** Answers the other nodes from now on. */
-    public void serve(PeerRpc rpc) {
+    public void serve() {
         rpc.onNotice(PeerRequest.Lost.class, (peer, notice) -> markRejoining(notice.group(), peer));
         rpc.onNotice(PeerRequest.Cleared.class, (peer, n) -> record(new MetaRecord.Cleared(n.group(), n.node())));
         rpc.onNotice(
@@ -85,6 +91,9 @@ public final class Controller {
         replicas.reconcileMetadata(
                 voters, members.stream().filter(n -> !voters.contains(n)).toList());
         if (!proposing) {
+            raiseClusterVersion();
+        }
+        if (!proposing) {
             addDefaultGroup();
         }
         if (!proposing) {
@@ -101,6 +110,22 @@ public final class Controller {
         return relocations.waiting();
     }
 
+    /** Records the lowest version of all nodes, once each is linked. Older nodes cannot read this record. */
+    private void raiseClusterVersion() {
+        MetaState state = machine.state();
+        int lowest = Stream.concat(
+                        state.members().stream(),
+                        machine.log().replicas().stream().map(Replica::node))
+                .mapToInt(rpc::version)
+                .min()
+                .orElse(0);
+        if (lowest >= VersionRange.SOURCING && lowest > state.clusterVersion()) {
+            LOG.info("all nodes have link version {}: older nodes can no longer join", lowest);
+            proposing = true;
+            machine.propose(List.of(new MetaRecord.ClusterVersion(lowest)), thenAddDefaultGroup());
+        }
+    }
+
     /** Each group is followed by the next at once: nodes with many loops need dozens before they are ready. */
     private void addDefaultGroup() {
         MetaRecord.GroupSet missing = placer.missingDefault();
@@ -109,7 +134,11 @@ public final class Controller {
         }
         LOG.info("new group {} with {}", missing.name(), missing.target());
         proposing = true;
-        machine.propose(List.of(missing), new MetaMachine.Outcome() {
+        machine.propose(List.of(missing), thenAddDefaultGroup());
+    }
+
+    private MetaMachine.Outcome thenAddDefaultGroup() {
+        return new MetaMachine.Outcome() {
             @Override
             public void applied(boolean accepted) {
                 proposing = false;
@@ -120,7 +149,7 @@ public final class Controller {
             public void failed(Throwable cause) {
                 proposing = false;
             }
-        });
+        };
     }
 
     private void retargetGroup() {

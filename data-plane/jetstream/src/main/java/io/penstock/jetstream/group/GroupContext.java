@@ -62,6 +62,11 @@ public interface GroupContext {
     /** Whether every replica runs a release that knows {@link RecordType#DEFERRED}; false while one cannot be reached. */
     boolean replicasUpToDate();
 
+    /** Whether every node knows the records of this release; see {@link Assignments#clusterUpToDate}. */
+    default boolean clusterUpToDate() {
+        return !clustered() || assignments().clusterUpToDate();
+    }
+
     boolean isStopped();
 
     /** Whether the node has room for more messages. */

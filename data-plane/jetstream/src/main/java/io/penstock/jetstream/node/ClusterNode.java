@@ -112,8 +112,8 @@ public final class ClusterNode implements ClusterMember {
         this.replicas = new ReplicaChanges(self, machine, parts.groups(), parts.membership(), rpc, loop);
         LeaderTransfers transfers =
                 new LeaderTransfers(machine, parts.statuses(), parts.groups(), rpc, loop, settings.balanceNanos());
-        this.controller = new Controller(settings, machine, formation, parts.placer(), replicas, transfers);
-        controller.serve(rpc);
+        this.controller = new Controller(settings, machine, formation, rpc, parts.placer(), replicas, transfers);
+        controller.serve();
         new JoinHandler(self, machine, formation, rpc, parts.statuses()).serve();
 
         control.join(parts.assignments().view(control));

@@ -28,6 +28,9 @@ public final class JoinHandler {
     /** Nodes for which a change is under way. */
     private final Set<String> changing = new HashSet<>();
 
+    /** Nodes whose refusal for their version is logged. */
+    private final Set<String> tooOld = new HashSet<>();
+
     public JoinHandler(
             String self, MetaMachine machine, ClusterFormation formation, PeerRpc rpc, StatusExchange statuses) {
         this.self = self;
@@ -66,6 +69,18 @@ public final class JoinHandler {
             rpc.tell(name, new PeerRequest.Removed(incarnation));
             return;
         }
+        int version = rpc.version(name);
+        if (version < machine.state().clusterVersion()) {
+            if (version > 0 && tooOld.add(name)) {
+                LOG.warn(
+                        "{} has link version {} and the cluster needs {}: upgrade it to let it join",
+                        name,
+                        version,
+                        machine.state().clusterVersion());
+            }
+            return;
+        }
+        tooOld.remove(name);
         boolean nothingToDo = same ? known.tags().equals(request.tags()) : known != null && isAlive(known);
         if (nothingToDo || !changing.add(name)) {
             return;

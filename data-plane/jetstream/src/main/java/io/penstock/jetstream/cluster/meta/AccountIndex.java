@@ -7,12 +7,14 @@ import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import org.pcollections.TreePMap;
+import org.pcollections.TreePSet;
 
 /** The streams of an account, with running totals for its limits. Immutable. */
 public final class AccountIndex {
-    static final AccountIndex NONE = new AccountIndex(TreePMap.empty(), Map.of(), 0);
+    static final AccountIndex NONE = new AccountIndex(TreePMap.empty(), TreePMap.empty(), Map.of(), 0);
 
     /** Streams, and the bytes that their {@code max_bytes} reserve. */
     public record Reserved(int streams, long memory, long storage) {}
@@ -27,11 +29,20 @@ public final class AccountIndex {
     }
 
     private final TreePMap<String, StreamEntry> byName;
+
+    /** The names of mirrors by the name of their origin. */
+    private final TreePMap<String, TreePSet<String>> mirrors;
+
     private final Map<Kind, Reservation> totals;
     private final long memoryBytes;
 
-    private AccountIndex(TreePMap<String, StreamEntry> byName, Map<Kind, Reservation> totals, long memoryBytes) {
+    private AccountIndex(
+            TreePMap<String, StreamEntry> byName,
+            TreePMap<String, TreePSet<String>> mirrors,
+            Map<Kind, Reservation> totals,
+            long memoryBytes) {
         this.byName = byName;
+        this.mirrors = mirrors;
         this.totals = totals;
         this.memoryBytes = memoryBytes;
     }
@@ -39,13 +50,32 @@ public final class AccountIndex {
     AccountIndex plus(StreamEntry stream) {
         return new AccountIndex(
                 byName.plus(stream.assignment().stream(), stream),
+                mirrorsWith(stream.assignment(), true),
                 totalsWith(stream, 1),
                 memoryBytes + stream.memoryBytes());
     }
 
     AccountIndex minus(StreamEntry stream) {
         return new AccountIndex(
-                byName.minus(stream.assignment().stream()), totalsWith(stream, -1), memoryBytes - stream.memoryBytes());
+                byName.minus(stream.assignment().stream()),
+                mirrorsWith(stream.assignment(), false),
+                totalsWith(stream, -1),
+                memoryBytes - stream.memoryBytes());
+    }
+
+    private TreePMap<String, TreePSet<String>> mirrorsWith(StreamAssignment stream, boolean added) {
+        if (stream.config().mirror() == null) {
+            return mirrors;
+        }
+        String origin = stream.config().mirror().name();
+        TreePSet<String> before = mirrors.getOrDefault(origin, TreePSet.empty());
+        TreePSet<String> after = added ? before.plus(stream.stream()) : before.minus(stream.stream());
+        return after.isEmpty() ? mirrors.minus(origin) : mirrors.plus(origin, after);
+    }
+
+    /** The sorted names of the streams whose mirror has this name. */
+    public List<String> mirrorsOf(String origin) {
+        return List.copyOf(mirrors.getOrDefault(origin, TreePSet.empty()));
     }
 
     private Map<Kind, Reservation> totalsWith(StreamEntry stream, int sign) {

@@ -5,23 +5,23 @@ import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 
 /** Applies the metadata's records: the same records give the same state. Owned by the control loop. */
 final class MetaApplier {
     /** Written by the control loop, read by any thread. */
     private volatile MetaState state;
-    /** The subjects of the streams, by account. */
-    private final Map<String, SubjectTree> subjects = new HashMap<>();
+    /** The subjects of the streams, by account. Other loops read them, so each tree is guarded by itself. */
+    private final Map<String, SubjectTree> subjects = new ConcurrentHashMap<>();
 
     /** Costs all streams of the state. */
     MetaApplier(MetaState initial) {
         state = initial;
         for (String account : initial.accounts()) {
-            initial.accountStreams(account).entries().forEach(stream -> addSubjects(stream.assignment()));
+            initial.accountStreams(account).entries().forEach(stream -> replaceSubjects(null, stream.assignment()));
         }
     }
 
@@ -32,7 +32,12 @@ final class MetaApplier {
     /** A stream other than {@code without} whose subjects overlap with this one, or null. */
     String overlapping(String account, String subject, String without) {
         SubjectTree tree = subjects.get(account);
-        return tree == null ? null : tree.overlapping(subject, without);
+        if (tree == null) {
+            return null;
+        }
+        synchronized (tree) {
+            return tree.overlapping(subject, without);
+        }
     }
 
     /**
@@ -46,6 +51,7 @@ final class MetaApplier {
     boolean apply(long index, long now, MetaRecord record, boolean live, MetaListener listener) {
         return switch (record) {
             case MetaRecord.Founded r -> found(r);
+            case MetaRecord.ClusterVersion r -> raiseVersion(r);
             case MetaRecord.NodeJoined r -> join(index, r, listener);
             case MetaRecord.NodeChanged r -> change(r, listener);
             case MetaRecord.GroupSet r -> set(index, r, listener);
@@ -70,6 +76,14 @@ final class MetaApplier {
             return false;
         }
         update(before -> before.withOrigin(r.origin()));
+        return true;
+    }
+
+    private boolean raiseVersion(MetaRecord.ClusterVersion r) {
+        if (r.version() <= state.clusterVersion()) {
+            return false;
+        }
+        update(before -> before.withClusterVersion(r.version()));
         return true;
     }
 
@@ -202,7 +216,7 @@ final class MetaApplier {
         if (before == null || before.generation() != r.generation()) {
             return false;
         }
-        removeSubjects(before);
+        replaceSubjects(before, null);
         update(present -> present.without(r.account(), r.stream()));
         if (state.accountStreams(r.account()).size() == 0) {
             subjects.remove(r.account());
@@ -231,20 +245,21 @@ final class MetaApplier {
     }
 
     private void put(StreamAssignment before, StreamEntry after) {
-        if (before != null) {
-            removeSubjects(before);
-        }
-        addSubjects(after.assignment());
+        replaceSubjects(before, after.assignment());
         update(present -> present.with(after));
     }
 
-    private void addSubjects(StreamAssignment stream) {
-        SubjectTree tree = subjects.computeIfAbsent(stream.account(), account -> new SubjectTree());
-        stream.config().subjects().forEach(subject -> tree.add(subject, stream.stream()));
-    }
-
-    private void removeSubjects(StreamAssignment stream) {
-        SubjectTree tree = subjects.get(stream.account());
-        stream.config().subjects().forEach(subject -> tree.remove(subject, stream.stream()));
+    /** One of the two may be null. */
+    private void replaceSubjects(StreamAssignment before, StreamAssignment after) {
+        SubjectTree tree =
+                subjects.computeIfAbsent((before == null ? after : before).account(), _ -> new SubjectTree());
+        synchronized (tree) {
+            if (before != null) {
+                before.config().subjects().forEach(subject -> tree.remove(subject, before.stream()));
+            }
+            if (after != null) {
+                after.config().subjects().forEach(subject -> tree.add(subject, after.stream()));
+            }
+        }
     }
 }

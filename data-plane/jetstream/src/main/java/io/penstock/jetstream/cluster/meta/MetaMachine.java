@@ -119,7 +119,7 @@ public final class MetaMachine implements ReplicatedLog.StateMachine, Snapshots 
         return applier.state();
     }
 
-    /** A stream other than {@code without} whose subjects overlap with this one, or null. */
+    /** A stream other than {@code without} whose subjects overlap with this one, or null. Any thread. */
     public String overlapping(String account, String subject, String without) {
         return applier.overlapping(account, subject, without);
     }

@@ -12,6 +12,9 @@ public sealed interface MetaRecord {
     /** The cluster is formed; once, before everything else. */
     record Founded(long origin) implements MetaRecord {}
 
+    /** Every node has been seen with this version of the peer protocol or a later one. */
+    record ClusterVersion(int version) implements MetaRecord {}
+
     /** A node joins, again with another incarnation, or tells of new tags. */
     record NodeJoined(String name, String incarnation, List<String> tags) implements MetaRecord {}
 
@@ -77,6 +80,7 @@ public sealed interface MetaRecord {
     private static void write(ByteWriter out, MetaRecord record) {
         switch (record) {
             case Founded r -> out.u8(1).varint(r.origin());
+            case ClusterVersion r -> out.u8(12).varint(r.version());
             case NodeJoined r -> texts(out.u8(2).text(r.name()).text(r.incarnation()), r.tags());
             case NodeChanged r -> out.u8(3).text(r.name()).text(r.state().name());
             case GroupSet r -> texts(texts(out.u8(4).text(r.name()).varint(r.replicas()), r.target()), r.ranked());
@@ -117,6 +121,7 @@ public sealed interface MetaRecord {
             case 10 -> new Forgot(in.text(), in.text());
             case 11 ->
                 new StreamChanged(in.text(), in.text(), in.varint(), in.text(), in.block(), in.varint(), request(in));
+            case 12 -> new ClusterVersion((int) in.varint());
             default ->
                 throw new IllegalStateException("metadata record of unknown type " + type
                         + ": it was written by a newer version; run the newest version on all nodes");

@@ -11,11 +11,19 @@ final class MetaSnapshots {
     /** Format 1, which does not say since when a stream moves, is read too. */
     private static final int FORMAT = 2;
 
+    /** Adds the cluster version. Until one is recorded, a node that cannot read this format may need the snapshot. */
+    private static final int FORMAT_WITH_VERSION = 3;
+
     private MetaSnapshots() {}
 
     static byte[] encode(MetaState state) {
         ByteWriter out = new ByteWriter(4096);
-        out.u8(FORMAT).varint(state.origin()).varint(state.nodes().size());
+        if (state.clusterVersion() == 0) {
+            out.u8(FORMAT);
+        } else {
+            out.u8(FORMAT_WITH_VERSION).varint(state.clusterVersion());
+        }
+        out.varint(state.origin()).varint(state.nodes().size());
         for (NodeEntry node : state.nodes().values()) {
             MetaRecord.texts(out.text(node.name()).text(node.incarnation()), node.tags());
             out.text(node.state().name()).varint(node.joined());
@@ -46,10 +54,11 @@ final class MetaSnapshots {
     static MetaState decode(byte[] bytes) {
         ByteReader in = new ByteReader(bytes);
         int format = in.u8();
-        if (format < 1 || format > FORMAT) {
+        if (format < 1 || format > FORMAT_WITH_VERSION) {
             throw new IllegalStateException("metadata of unknown format " + format);
         }
-        MetaState state = MetaState.EMPTY.withOrigin(in.varint());
+        int version = format == FORMAT_WITH_VERSION ? (int) in.varint() : 0;
+        MetaState state = MetaState.EMPTY.withClusterVersion(version).withOrigin(in.varint());
         for (int i = in.length(); i > 0; i--) {
             state = state.with(new NodeEntry(
                     in.text(), in.text(), MetaRecord.texts(in), NodeEntry.State.valueOf(in.text()), in.varint()));

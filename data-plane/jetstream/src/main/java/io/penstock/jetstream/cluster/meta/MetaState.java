@@ -13,7 +13,7 @@ import org.pcollections.TreePMap;
  */
 public final class MetaState {
     static final MetaState EMPTY =
-            new MetaState(0, TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty());
+            new MetaState(0, 0, TreePMap.empty(), TreePMap.empty(), TreePMap.empty(), TreePMap.empty());
 
     /**
      * A stream's move to another group.
@@ -24,6 +24,7 @@ public final class MetaState {
     public record Move(StreamConfig desired, long since) {}
 
     private final long origin;
+    private final int clusterVersion;
     private final TreePMap<String, NodeEntry> nodes;
     private final TreePMap<String, GroupEntry> groups;
     private final TreePMap<String, AccountIndex> byAccount;
@@ -31,11 +32,13 @@ public final class MetaState {
 
     private MetaState(
             long origin,
+            int clusterVersion,
             TreePMap<String, NodeEntry> nodes,
             TreePMap<String, GroupEntry> groups,
             TreePMap<String, AccountIndex> byAccount,
             TreePMap<String, GroupIndex> byGroup) {
         this.origin = origin;
+        this.clusterVersion = clusterVersion;
         this.nodes = nodes;
         this.groups = groups;
         this.byAccount = byAccount;
@@ -45,15 +48,19 @@ public final class MetaState {
     // --- changes --------------------------------------------------------------------------------------------------
 
     MetaState withOrigin(long founded) {
-        return new MetaState(founded, nodes, groups, byAccount, byGroup);
+        return new MetaState(founded, clusterVersion, nodes, groups, byAccount, byGroup);
+    }
+
+    MetaState withClusterVersion(int version) {
+        return new MetaState(origin, version, nodes, groups, byAccount, byGroup);
     }
 
     MetaState with(NodeEntry node) {
-        return new MetaState(origin, nodes.plus(node.name(), node), groups, byAccount, byGroup);
+        return new MetaState(origin, clusterVersion, nodes.plus(node.name(), node), groups, byAccount, byGroup);
     }
 
     MetaState with(GroupEntry group) {
-        return new MetaState(origin, nodes, groups.plus(group.name(), group), byAccount, byGroup);
+        return new MetaState(origin, clusterVersion, nodes, groups.plus(group.name(), group), byAccount, byGroup);
     }
 
     /** Adds a stream, or replaces the one of its name. */
@@ -65,7 +72,8 @@ public final class MetaState {
             inGroups = inGroups.plus(group, rest.groupStreams(group).plus(stream, group));
         }
         AccountIndex inAccount = rest.accountStreams(assignment.account()).plus(stream);
-        return new MetaState(origin, nodes, groups, rest.byAccount.plus(assignment.account(), inAccount), inGroups);
+        return new MetaState(
+                origin, clusterVersion, nodes, groups, rest.byAccount.plus(assignment.account(), inAccount), inGroups);
     }
 
     MetaState without(String account, String name) {
@@ -80,6 +88,7 @@ public final class MetaState {
         AccountIndex left = accountStreams(account).minus(stream);
         return new MetaState(
                 origin,
+                clusterVersion,
                 nodes,
                 groups,
                 left.size() == 0 ? byAccount.minus(account) : byAccount.plus(account, left),
@@ -91,6 +100,11 @@ public final class MetaState {
     /** Lies below every generation of this cluster and above those of any earlier one; 0 until it is formed. */
     public long origin() {
         return origin;
+    }
+
+    /** The version of the peer protocol that every node has reached; 0 until one is recorded. */
+    public int clusterVersion() {
+        return clusterVersion;
     }
 
     public Map<String, NodeEntry> nodes() {

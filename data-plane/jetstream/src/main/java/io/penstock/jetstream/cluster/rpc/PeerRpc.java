@@ -137,6 +137,11 @@ public final class PeerRpc {
         return peer.equals(self) || links.version(peer) > VersionRange.FIRST;
     }
 
+    /** The version of the peer protocol that a node has in common with this one; 0 without a link. Any thread. */
+    public int version(String peer) {
+        return peer.equals(self) ? VersionRange.SUPPORTED.highest() : links.version(peer);
+    }
+
     private String refusal(String peer, PeerRequest<?> request) {
         return peer.equals(self) ? null : Verb.of(request.getClass()).refusal(peer, links.version(peer));
     }

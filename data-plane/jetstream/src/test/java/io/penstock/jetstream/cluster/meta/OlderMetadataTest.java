@@ -32,6 +32,17 @@ class OlderMetadataTest {
     }
 
     @Test
+    void snapshotsKeepTheOlderFormatUntilAClusterVersionIsRecorded() {
+        MetaState state = MetaState.EMPTY.withOrigin(42);
+        assertThat(state.encode()).containsExactly(2, 42, 0, 0);
+
+        MetaState read = MetaState.decode(state.withClusterVersion(3).encode());
+
+        assertThat(read.clusterVersion()).isEqualTo(3);
+        assertThat(read.origin()).isEqualTo(42);
+    }
+
+    @Test
     void readsAChangeThatNamesNoVersionAsOneThatFitsAny() {
         ByteWriter old = new ByteWriter(256)
                 .u8(8)
