@@ -14,7 +14,9 @@ public final class ExpiryCheck {
     /** The tick gets a later time than the check. */
     private static final long MARGIN_NANOS = 100_000_000L;
 
-    /** Well above what one tick reads. */
+    /** Well above what one tick reads: one with a limit, and one without. */
+    private static final int MOST_WITH_LIMIT = 2 * StreamMachine.EXPIRED_PER_TICK;
+
     private static final int MOST = 11_000;
 
     private final StreamMessages stream;
@@ -27,11 +29,12 @@ public final class ExpiryCheck {
     }
 
     /** Whether a tick may be proposed now. The store reports the damage when it may not. */
-    public boolean passes(long now) {
+    public boolean passes(long now, boolean limited) {
+        int most = limited ? MOST_WITH_LIMIT : MOST;
         try {
-            stream.expiry().peek(now + MARGIN_NANOS, MOST, stream.store()::load);
+            stream.expiry().peek(now + MARGIN_NANOS, most, stream.store()::load);
             if (stream.config().maxAge() > 0) {
-                readOldest(now + MARGIN_NANOS - stream.config().maxAge());
+                readOldest(now + MARGIN_NANOS - stream.config().maxAge(), most);
             }
             return true;
         } catch (CorruptRecordException e) {
@@ -39,8 +42,8 @@ public final class ExpiryCheck {
         }
     }
 
-    private void readOldest(long horizon) {
-        for (int left = MOST; left > 0; ) {
+    private void readOldest(long horizon, int most) {
+        for (int left = most; left > 0; ) {
             StoredMessage message = stream.store().next(SubjectFilter.ALL, next);
             if (message == null || message.timestampNanos() > horizon) {
                 return;

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.state.index.ExpiryIndex;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.storage.StoredMessage;
@@ -9,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 
 /** Removes messages at the end of their own lifetime or of the stream's {@code max_age}. */
 final class MessageExpiry {
-    /** Messages one tick removes at most; a fixed number, so that every replica stops at the same one. */
+    /** Messages that a tick without a limit of its own removes at most. All releases share this number. */
     private static final int PER_TICK = 10_000;
 
     private MessageExpiry() {}
@@ -35,40 +36,43 @@ final class MessageExpiry {
         if (!stream.expiry().isEndless(state.firstSequence())) {
             return state.firstTimestampNanos();
         }
-        StoredMessage message = stream.store().next(SubjectFilter.ALL, state.firstSequence());
-        while (message != null && stream.expiry().isEndless(message.sequence())) {
-            message = stream.store().next(SubjectFilter.ALL, message.sequence() + 1);
-        }
+        StoredMessage message = nextWithAge(stream);
         return message == null ? Long.MAX_VALUE : message.timestampNanos();
+    }
+
+    /** The oldest message that {@code max_age} applies to, or null. Messages that never expire are passed only once. */
+    private static StoredMessage nextWithAge(StreamMessages stream) {
+        ExpiryIndex expiry = stream.expiry();
+        long sequence = stream.store().nextSequence(SubjectFilter.ALL, expiry.endlessBelow());
+        while (sequence > 0 && expiry.isEndless(sequence)) {
+            expiry.endlessBelow(sequence + 1);
+            sequence = stream.store().nextSequence(SubjectFilter.ALL, sequence + 1);
+        }
+        return sequence == 0 ? null : stream.store().load(sequence);
     }
 
     /**
      * Removes what has come to its end by {@code now}. With {@code legacy}, an expired purge of a key leaves a marker, as
      * it did in the first release: the sequences in a log of that release count those markers.
+     *
+     * @param limit how many messages to remove at most; 0 for a tick that names no limit
      */
-    static void expire(StreamMessages stream, long now, boolean legacy) {
-        int left = PER_TICK;
-        for (long sequence = stream.expiry().poll(now);
-                sequence > 0 && left > 0;
-                sequence = stream.expiry().poll(now)) {
-            end(stream, sequence, now, legacy);
-            left--;
+    static void expire(StreamMessages stream, long now, boolean legacy, int limit) {
+        int left = limit == 0 ? PER_TICK : limit;
+        for (; left > 0 && stream.expiry().next() <= now; left--) {
+            end(stream, stream.expiry().poll(now), now, legacy);
         }
-        if (stream.config().maxAge() <= 0) {
-            return;
+        if (left == 0 && limit == 0) {
+            // Releases without the limit drop one more entry here and keep its message. Replicas must agree with them.
+            stream.expiry().poll(now);
         }
         long horizon = now - stream.config().maxAge();
-        long from = stream.store().state().firstSequence();
-        while (left > 0) {
-            StoredMessage message = stream.store().next(SubjectFilter.ALL, from);
+        for (; left > 0 && stream.config().maxAge() > 0; left--) {
+            StoredMessage message = nextWithAge(stream);
             if (message == null || message.timestampNanos() > horizon) {
                 return;
             }
-            if (!stream.expiry().isEndless(message.sequence())) {
-                end(stream, message, now, legacy);
-                left--;
-            }
-            from = message.sequence() + 1;
+            end(stream, message, now, legacy);
         }
     }
 

@@ -48,7 +48,7 @@ final class RecordApplier {
             case CONSUMER_DELETE -> Status.found(consumers.remove(in.text()));
             case CONSUMER_RESET -> reset(consumers, (int) in.varint(), in.varint());
             case CONSUMER_PAUSE -> pause(consumers, in.text(), in.varint());
-            case TICK, TICK_V2 -> expire(stream, now, type == RecordType.TICK);
+            case TICK, TICK_V2 -> expire(stream, now, type == RecordType.TICK, in.hasMore() ? (int) in.varint() : 0);
             case MESSAGES_LOST -> lose(stream, in);
             case ADOPT -> {
                 stream.place(stream.placement().assigned(in.varint(), in.varint()));
@@ -94,12 +94,12 @@ final class RecordApplier {
     }
 
     /** Without replicas there is no other copy to wait for, so a damaged message that expiry meets is lost at once. */
-    private ApplyResult expire(StreamMachine stream, long now, boolean legacy) {
+    private ApplyResult expire(StreamMachine stream, long now, boolean legacy, int limit) {
         LongStream.Builder lost = LongStream.builder();
         try {
             while (true) {
                 try {
-                    MessageExpiry.expire(stream.messages(), now, legacy);
+                    MessageExpiry.expire(stream.messages(), now, legacy, limit);
                     return Status.DONE;
                 } catch (DamagedMessageException e) {
                     if (replicated || !stream.store().isDamaged(e.sequence())) {

@@ -35,7 +35,7 @@ public enum RecordType {
     CONSUMER_RESET(10),
     /** Pauses or resumes a consumer. Body: name, time to resume or 0. */
     CONSUMER_PAUSE(11),
-    /** Time has passed: removes what has come to its end. */
+    /** Time has passed: removes what has come to its end. Body: optionally, how many messages to remove at most. */
     TICK(12),
     /** Messages of a stream that comes from another group. Body: (sequence, time, subject, headers, payload)*. */
     IMPORT(13),

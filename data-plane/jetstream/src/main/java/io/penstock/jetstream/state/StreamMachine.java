@@ -33,6 +33,9 @@ import java.util.function.Supplier;
  * <p>Owned by the group's loop.
  */
 public final class StreamMachine implements Checkpointed {
+    /** The limit that a leader gives its ticks. */
+    public static final int EXPIRED_PER_TICK = 500;
+
     private static final int FORMAT = 2;
 
     /** What the first release wrote: without generation and version. */
@@ -153,9 +156,9 @@ public final class StreamMachine implements Checkpointed {
         return from == 0 ? purge(filter, belowSequence, keep) : messages.purgeRange(filter, from, belowSequence - 1);
     }
 
-    /** Removes what has come to its end by {@code now}. */
+    /** Removes up to {@link #EXPIRED_PER_TICK} messages that have come to their end by {@code now}. */
     public void expire(long now) {
-        MessageExpiry.expire(messages, now, false);
+        MessageExpiry.expire(messages, now, false, EXPIRED_PER_TICK);
     }
 
     /** When the next message ends; {@link Long#MAX_VALUE} when none does. */

@@ -4,9 +4,11 @@ import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.ExpiryCheck;
+import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.SubjectFilter;
+import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.StreamStore;
@@ -89,7 +91,7 @@ final class ExpiryTimer {
 
     /**
      * The end of the next slice of a backlog of messages past their age; 0 when a tick should remove them. A tick reads
-     * up to 10,000 messages in one turn, and every release must stop at the same one. A purge reads none and ends where
+     * each message. A purge reads none and ends where
      * its record says, but it leaves no markers and makes consumers count their pending messages again.
      */
     private long backlogSliceEnd() {
@@ -110,10 +112,27 @@ final class ExpiryTimer {
     }
 
     private void purged(ApplyResult result) {
-        if (running && !(result instanceof ApplyResult.Refused)) {
+        if (!(result instanceof ApplyResult.Refused)) {
+            expireAtOnce();
+        }
+    }
+
+    private void expireAtOnce() {
+        if (running) {
             cancel();
             timer = group.loop().schedule(0, this::expire);
             timerAt = 0;
+        }
+    }
+
+    /** A tick that stopped at its limit is followed by the next without a pause. */
+    private void ticked(long time) {
+        long next = machine.nextExpiry();
+        // The next expiry is 0 while its message is damaged, and a fenced stream takes no ticks.
+        if (next > 0 && next <= time && machine.phase() == Phase.SERVING) {
+            expireAtOnce();
+        } else {
+            expired();
         }
     }
 
@@ -123,17 +142,23 @@ final class ExpiryTimer {
         if (purging) {
             new PurgeRecord(SubjectFilter.ALL, sliceEnd + 1, 0, 0).propose(group, machine, this::purged);
         } else if (machine.isVolatile()) {
-            machine.expire(group.loop().now());
-            expired();
-        } else if (group.replicated() && !check.passes(group.loop().now())) {
+            long now = group.loop().now();
+            machine.expire(now);
+            ticked(now);
+        } else if (group.replicated() && !check.passes(group.loop().now(), group.clusterUpToDate())) {
             timer = group.loop().schedule(DAMAGE_PAUSE, this::expired);
         } else {
             // The timer stays set until the tick is applied: one tick at a time.
             RecordType tick = machine.config().subjectDeleteMarkerTtl() > 0 ? RecordType.TICK_V2 : RecordType.TICK;
-            group.propose(tick, machine.id(), new byte[0], result -> {
+            long now = group.loop().now();
+            // A node of an earlier release would ignore the limit and remove more.
+            byte[] limit = group.clusterUpToDate() || !group.replicated()
+                    ? new ByteWriter(2).varint(StreamMachine.EXPIRED_PER_TICK).toBytes()
+                    : new byte[0];
+            group.propose(tick, machine.id(), limit, result -> {
                 // While the log takes nothing, nothing expires; a tick without outcome is seen to by resync.
                 if (!(result instanceof ApplyResult.Refused)) {
-                    expired();
+                    ticked(now);
                 }
             });
         }

@@ -157,6 +157,18 @@ class LargeStreamTest {
         assertThat(stream.consumer("c0").pending().size()).isEqualTo(599);
     }
 
+    @Test
+    void aTickRemovesAsManyMessagesAsItsLimitSays() {
+        StreamMachine stream = TestingRecords.stream("'allow_msg_ttl':true", true);
+        for (int i = 0; i < 250; i++) {
+            apply(stream, publish("s", "Nats-TTL: 1s\r\n"));
+        }
+        for (long left : new long[] {150, 50, 0}) {
+            TestingRecords.apply(stream, START + 2 * SECOND, new Entry(RecordType.TICK, new byte[] {100}));
+            assertThat(messages(stream)).isEqualTo(left);
+        }
+    }
+
     private static long heap() {
         System.gc();
         return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();

@@ -14,6 +14,17 @@ public final class ExpiryIndex {
 
     private final LongTable endless = LongTable.ofWidth(1);
 
+    /** Every message below this sequence never ends. Only a hint for searches, so it is not stored. */
+    private long endlessBelow = 1;
+
+    public long endlessBelow() {
+        return endlessBelow;
+    }
+
+    public void endlessBelow(long sequence) {
+        endlessBelow = sequence;
+    }
+
     public void add(long sequence, long at) {
         due.add(at, sequence);
     }
