@@ -215,7 +215,7 @@ public final class HostedGroup {
         return applier.streams();
     }
 
-    /** The local name. Any thread, as the three below. */
+    /** The local name. Any thread, as the four below. */
     public String name() {
         return applier.name();
     }
@@ -226,6 +226,11 @@ public final class HostedGroup {
 
     public boolean leading() {
         return applier.leading();
+    }
+
+    /** Whether this node leads the group and has started all its streams. */
+    public boolean leadsAllStreams() {
+        return leading() && !reconciler.takingOver();
     }
 
     public ReplicatedLog log() {
@@ -240,7 +245,7 @@ public final class HostedGroup {
                 stores.quarantineUnknown();
                 swept = true;
             }
-            streams().all().forEach(reconciler::lead);
+
             tasks().forEach(LeaderTask::start);
             HiddenStreams.removeAll(applier);
         }

@@ -30,6 +30,9 @@ public final class Exporter {
     /** Answers a question about a move; fails when this node does not lead the stream. */
     public CompletionStage<byte[]> answer(PeerQuestion question) {
         StreamMachine stream = group.leading() ? group.streams().byGeneration(question.stream()) : null;
+        if (stream != null) {
+            reconciler.takeOver(stream);
+        }
         StreamLeader leader = stream == null ? null : leaders.led(stream.id());
         if (leader == null || (stream.failure() != null && question.kind() != PeerQuestion.Kind.PASS_ON)) {
             return notLed(question);

@@ -14,8 +14,9 @@ import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.stream.GroupStreams;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.binary.ByteWriter;
-import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
@@ -24,6 +25,12 @@ import java.util.function.Predicate;
  */
 public final class Reconciler implements LeaderTask {
     private static final long PAUSE = 250_000_000L;
+
+    /** Streams that a new leader takes over in one turn. */
+    private static final int TAKEN_PER_TURN = 32;
+
+    /** Streams that are compared with the metadata in one turn. */
+    private static final int COMPARED_PER_TURN = 256;
 
     private enum State implements Lifecycle.State<State> {
         PAUSED,
@@ -52,12 +59,16 @@ public final class Reconciler implements LeaderTask {
     private final PendingRequests requests;
     private final AssignmentRecords records;
     private final Moves moves;
+    private final StreamScan scan;
 
     /** Whether this group, of those with the same name in the metadata, is the one to have a stream. */
     private final Predicate<StreamAssignment> accepts;
 
     /** Tells one time of leading from the next. */
     private int leadership;
+
+    /** Whether this node leads and has yet to start some of the streams. Other loops read it. */
+    private volatile boolean takingOver;
 
     public Reconciler(
             GroupContext group,
@@ -69,6 +80,7 @@ public final class Reconciler implements LeaderTask {
         this.group = group;
         this.leaders = leaders;
         this.moves = new Moves(group, peers);
+        this.scan = new StreamScan(group.loopContext());
         this.requests = requests;
         this.records = new AssignmentRecords(group, leaders, requests, replies, this::arrived, this::assigned);
         this.accepts = accepts;
@@ -83,7 +95,7 @@ public final class Reconciler implements LeaderTask {
     }
 
     /** Leads a stream if it is at work in this group. */
-    public void lead(StreamMachine stream) {
+    private void lead(StreamMachine stream) {
         if (leaders.led(stream.id()) == null && owns(stream)) {
             leaders.lead(stream);
         }
@@ -95,10 +107,36 @@ public final class Reconciler implements LeaderTask {
             return;
         }
         life.transitionTo(State.CATCHING_UP);
-        all();
+        takeOver();
         if (group.clustered()) {
             catchUp(leadership);
         }
+    }
+
+    /** A solo log starts all its streams at once: it does so before the node serves them, and only once. */
+    private void takeOver() {
+        takingOver = true;
+        int slice = group.replicated() ? TAKEN_PER_TURN : Integer.MAX_VALUE;
+        scan.start(List.copyOf(group.streams().all()).iterator(), slice, this::takeOver, () -> {
+            takingOver = false;
+            all();
+        });
+    }
+
+    /** Starts a stream now, if it still waits for its turn after a change of leader. */
+    void takeOver(StreamMachine stream) {
+        if (takingOver && isPresent(stream)) {
+            lead(stream);
+        }
+    }
+
+    /** Whether some streams are not led yet after a change of leader. Any thread. */
+    public boolean takingOver() {
+        return takingOver;
+    }
+
+    private boolean isPresent(StreamMachine stream) {
+        return group.leading() && group.streams().get(stream.id()) == stream;
     }
 
     private void catchUp(int asking) {
@@ -123,6 +161,8 @@ public final class Reconciler implements LeaderTask {
     @Override
     public void pause() {
         leadership++;
+        scan.cancel();
+        takingOver = false;
         records.forget();
         moves.pause();
         if (life.is(State.CATCHING_UP) || life.is(State.CURRENT)) {
@@ -163,24 +203,38 @@ public final class Reconciler implements LeaderTask {
         return stream.version() > assignment.version();
     }
 
-    /** Looks at every stream, as a new leader does. */
+    /** Compares every stream with the metadata, in slices. During a takeover this follows at its end. */
     public void all() {
+        if (group.assignments() != null && !takingOver) {
+            scan.start(
+                    List.copyOf(group.streams().all()).iterator(), COMPARED_PER_TURN, this::compare, this::allAssigned);
+        }
+    }
+
+    private void compare(StreamMachine stream) {
         Assignments view = group.assignments();
-        if (view == null) {
+        if (!isPresent(stream) || stream.generation() <= view.origin() || stream.generation() > view.appliedIndex()) {
             return;
         }
-        for (StreamMachine stream : new ArrayList<>(group.streams().all())) {
-            StreamAssignment assignment =
-                    view.get(stream.account(), stream.config().name());
-            boolean known = stream.generation() > view.origin() && stream.generation() <= view.appliedIndex();
-            if (known && (assignment == null || assignment.generation() != stream.generation())) {
-                unassigned(stream.generation());
-            } else if (known) {
-                assigned(assignment);
-            }
+        StreamAssignment assignment = view.get(stream.account(), stream.config().name());
+        if (assignment == null || assignment.generation() != stream.generation()) {
+            unassigned(stream.generation());
+        } else {
+            assigned(assignment);
         }
-        // Those that are on their way here are among them.
-        new ArrayList<>(view.inGroup(group.assignedName())).forEach(this::assigned);
+    }
+
+    /** This finds the streams that are missing here, or on their way here. */
+    private void allAssigned() {
+        Assignments view = group.assignments();
+        Consumer<StreamAssignment> compare = listed -> {
+            // The stream may have been deleted since the list was made.
+            StreamAssignment now = view.get(listed.account(), listed.stream());
+            if (now != null && group.leading()) {
+                assigned(now);
+            }
+        };
+        scan.start(view.inGroup(group.assignedName()).iterator(), COMPARED_PER_TURN, compare, () -> {});
     }
 
     public void assigned(StreamAssignment told) {

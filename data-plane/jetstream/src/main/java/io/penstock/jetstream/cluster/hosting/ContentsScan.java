@@ -81,7 +81,7 @@ final class ContentsScan {
         GroupScan(GroupHost host, HostedGroup group) {
             this.host = host;
             this.group = group;
-            this.ledSince = group.leading() ? group.context().leaderSince() : -1;
+            this.ledSince = group.leadsAllStreams() ? group.context().leaderSince() : -1;
             this.byAccount = usage.computeIfAbsent(group.context().assignedName(), name -> new ConcurrentHashMap<>());
         }
 
