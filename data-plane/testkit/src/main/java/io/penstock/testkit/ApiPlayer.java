@@ -5,17 +5,29 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Plays a script against a server and writes down what it answered, without what must differ between servers. */
 public final class ApiPlayer implements AutoCloseable {
+    /** Begins the answer to an "await", "skip" or "keep" that found nothing. */
+    public static final String MISSED = "(missed) ";
+
+    private static final long POLL_NANOS = 10_000_000;
     private static final Duration LIMIT = Duration.ofSeconds(20);
     private static final Duration QUIET = Duration.ofMillis(1_500);
 
     private final WireClient client;
     private int inbox;
+    private int lastSubscription;
     private String lastAck = "";
     private final Deque<String> aside = new ArrayDeque<>();
+    private final List<String> answered = new ArrayList<>();
+    private final Map<String, String> kept = new LinkedHashMap<>();
 
     private ApiPlayer(int port, String connect) {
         client = new WireClient(port);
@@ -37,14 +49,33 @@ public final class ApiPlayer implements AutoCloseable {
     public static List<String> play(ApiScript script, int port, String connect) {
         List<String> transcript = new ArrayList<>();
         try (ApiPlayer player = new ApiPlayer(port, connect)) {
+            List<List<String>> answers = new ArrayList<>();
             for (Step step : script.steps()) {
-                transcript.add(step.source());
-                for (String answer : player.play(step)) {
-                    transcript.add("    " + answer);
-                }
+                answers.add(player.play(step));
+                player.answered.addAll(answers.getLast());
+            }
+            for (int i = 0; i < answers.size(); i++) {
+                transcript.add(script.steps().get(i).source());
+                answers.get(i).forEach(answer -> transcript.add("    " + player.normalise(answer)));
             }
         }
         return transcript;
+    }
+
+    private String normalise(String answer) {
+        String text = answer;
+        for (Map.Entry<String, String> value : kept.entrySet()) {
+            text = text.replace(value.getValue(), "<" + value.getKey() + ">");
+        }
+        return Normaliser.normalise(text);
+    }
+
+    private String expand(String template) {
+        String text = template;
+        for (Map.Entry<String, String> value : kept.entrySet()) {
+            text = text.replace("${" + value.getKey() + "}", value.getValue());
+        }
+        return text;
     }
 
     private List<String> play(Step step) {
@@ -58,12 +89,24 @@ public final class ApiPlayer implements AutoCloseable {
                 send(step, "");
                 yield List.of();
             }
+            case SEND -> {
+                send(step, expand(step.argument()));
+                yield List.of();
+            }
+            case AWAIT -> List.of(await(step));
+            case SKIP -> List.of(skipTo(expand(step.argument())));
+            case KEEP -> keep(step.argument(), Pattern.compile(step.body()));
             case PULL -> {
                 send(step, nextInbox());
                 yield gather(step.count());
             }
             case LISTEN -> {
-                client.send("SUB " + step.subject() + " " + (100 + inbox++) + "\r\n");
+                lastSubscription = 100 + inbox++;
+                client.send("SUB " + expand(step.subject()) + " " + lastSubscription + "\r\n");
+                yield List.of();
+            }
+            case UNLISTEN -> {
+                client.send("UNSUB " + lastSubscription + "\r\n");
                 yield List.of();
             }
             case COLLECT -> gather(step.count());
@@ -74,6 +117,46 @@ public final class ApiPlayer implements AutoCloseable {
                 yield List.of(answer(reply));
             }
         };
+    }
+
+    private String await(Step step) {
+        String reply = nextInbox();
+        long deadline = System.nanoTime() + LIMIT.toNanos();
+        while (true) {
+            send(step, reply);
+            String answer = answer(reply);
+            if (answer.contains(step.argument())) {
+                return answer;
+            }
+            if (System.nanoTime() > deadline) {
+                return MISSED + answer;
+            }
+            LockSupport.parkNanos(POLL_NANOS);
+        }
+    }
+
+    private String skipTo(String text) {
+        long deadline = System.nanoTime() + LIMIT.toNanos();
+        while (true) {
+            String item = aside.isEmpty() ? read(LIMIT) : aside.removeFirst();
+            if (item.contains(text)) {
+                return item;
+            }
+            if (item.equals(WireClient.CLOSED) || System.nanoTime() > deadline) {
+                return MISSED + item;
+            }
+        }
+    }
+
+    private List<String> keep(String name, Pattern pattern) {
+        for (String answer : answered.reversed()) {
+            Matcher matcher = pattern.matcher(answer);
+            if (matcher.find()) {
+                kept.put(name, matcher.group(1));
+                return List.of();
+            }
+        }
+        return List.of(MISSED + pattern);
     }
 
     /** The answer on this inbox; what comes on other subscriptions meanwhile waits for "collect": no order is promised. */
@@ -112,7 +195,7 @@ public final class ApiPlayer implements AutoCloseable {
         if (fields.length > 3 && fields[3].startsWith("$JS.ACK.")) {
             lastAck = fields[3];
         }
-        return Normaliser.normalise(item);
+        return item;
     }
 
     private String nextInbox() {
@@ -120,14 +203,17 @@ public final class ApiPlayer implements AutoCloseable {
     }
 
     private void send(Step step, String reply) {
-        String to = step.subject() + (reply.isEmpty() ? "" : " " + reply);
+        String to = expand(step.subject()) + (reply.isEmpty() ? "" : " " + reply);
+        String body = expand(step.body());
         if (step.headers().isEmpty()) {
-            client.send("PUB " + to + " " + step.body().length() + "\r\n" + step.body() + "\r\n");
+            client.send("PUB " + to + " " + body.length() + "\r\n" + body + "\r\n");
             return;
         }
-        String block = "NATS/1.0\r\n" + String.join("\r\n", step.headers()) + "\r\n\r\n";
-        int total = block.length() + step.body().length();
-        client.send("HPUB " + to + " " + block.length() + " " + total + "\r\n" + block + step.body() + "\r\n");
+        // A first header that begins with the version is the status line.
+        String version = step.headers().getFirst().startsWith("NATS/1.0") ? "" : "NATS/1.0\r\n";
+        String block = version + expand(String.join("\r\n", step.headers())) + "\r\n\r\n";
+        int total = block.length() + body.length();
+        client.send("HPUB " + to + " " + block.length() + " " + total + "\r\n" + block + body + "\r\n");
     }
 
     @Override

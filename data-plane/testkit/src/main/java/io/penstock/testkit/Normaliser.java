@@ -14,13 +14,19 @@ import java.util.regex.Pattern;
 /** Takes out of an answer what differs between two servers that behave the same: times, random names, versions. */
 public final class Normaliser {
     private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String END_OF_HEADERS = "\\r\\n\\r\\n";
     private static final Pattern TIME = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d(\\.\\d+)?Z");
     private static final Pattern ACK_TIME =
             Pattern.compile("(\\$JS\\.ACK\\.[^. ]+\\.[^. ]+\\.\\d+\\.\\d+\\.\\d+)\\.\\d{15,}");
+    /** The last field of the header is a hash of the origin's creation time. */
+    private static final Pattern SOURCE_IDENTITY =
+            Pattern.compile("(Nats-Stream-Source: (?:[^ ]+ ){5})\\w{8}(?=\\\\r)");
+
     private static final Pattern SIZES = Pattern.compile("^(HMSG .*) \\d+ \\d+$|^(MSG .*) \\d+$");
 
     /** Values that are the server's own business; that the field is there is compared, its value is not. */
-    private static final Set<String> OWN = Set.of("_nats.ver", "_nats.level", "leader", "level", "server_id", "id");
+    private static final Set<String> OWN =
+            Set.of("_nats.ver", "_nats.level", "leader", "level", "server_id", "id", "active");
 
     private Normaliser() {}
 
@@ -30,11 +36,17 @@ public final class Normaliser {
             return item;
         }
         String line = ACK_TIME.matcher(item.substring(0, bar)).replaceAll("$1.<time>");
-        String body = item.substring(bar + 1);
-        boolean json = body.startsWith("{");
+        String body = SOURCE_IDENTITY.matcher(item.substring(bar + 1)).replaceAll("$1<identity>");
+        int headersEnd = body.startsWith("NATS/1.0") ? body.indexOf(END_OF_HEADERS) : -1;
+        int start = headersEnd < 0 ? 0 : headersEnd + END_OF_HEADERS.length();
+        String headers = TIME.matcher(body.substring(0, start)).replaceAll("<time>");
+        String payload = body.substring(start);
         // Sizes follow from times and versions inside.
         String head = SIZES.matcher(line).replaceAll("$1$2").stripTrailing();
-        return head + "|" + (json ? json(body) : TIME.matcher(body).replaceAll("<time>"));
+        return head + "|" + headers
+                + (payload.startsWith("{")
+                        ? json(payload)
+                        : TIME.matcher(payload).replaceAll("<time>"));
     }
 
     private static String json(String body) {

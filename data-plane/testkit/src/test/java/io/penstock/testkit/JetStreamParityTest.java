@@ -20,7 +20,10 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The same requests to a real nats-server and to our node give the same answers. */
+/**
+ * The same requests to a real nats-server and to our node give the same answers. {@code -Dparity.file=PATH} plays one file
+ * of scripts.
+ */
 @Tag("wire")
 @TestInstance(Lifecycle.PER_CLASS)
 class JetStreamParityTest {
@@ -49,6 +52,10 @@ class JetStreamParityTest {
 
     @TestFactory
     Stream<DynamicContainer> scripts() throws IOException, URISyntaxException {
+        String only = System.getProperty("parity.file");
+        if (only != null) {
+            return Stream.of(file(Path.of(only)));
+        }
         Path resources = Path.of(Objects.requireNonNull(JetStreamParityTest.class.getResource("/api"))
                 .toURI());
         try (Stream<Path> files = Files.list(resources)) {
@@ -72,6 +79,7 @@ class JetStreamParityTest {
         CompletableFuture<List<String>> expected = CompletableFuture.supplyAsync(
                 () -> ApiPlayer.play(script, reference.port()), Thread::startVirtualThread);
         List<String> actual = ApiPlayer.play(script, ours.port());
+        assertThat(expected.join()).as("nats-server").noneMatch(line -> line.contains(ApiPlayer.MISSED));
         assertThat(differences(expected.join(), actual)).as(script.name()).isEmpty();
     }
 
