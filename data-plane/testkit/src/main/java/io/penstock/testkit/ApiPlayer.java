@@ -125,7 +125,8 @@ public final class ApiPlayer implements AutoCloseable {
         while (true) {
             send(step, reply);
             String answer = answer(reply);
-            if (answer.contains(step.argument())) {
+            String text = step.argument();
+            if (text.startsWith("!") ? !answer.contains(text.substring(1)) : answer.contains(text)) {
                 return answer;
             }
             if (System.nanoTime() > deadline) {

@@ -12,7 +12,7 @@ import java.util.List;
  * &gt; subject [Key: value; Key: v] body   the same with headers
  * ! subject body                    a message without reply
  * send subject reply body           a message with this reply subject; no answer is awaited
- * await TEXT subject body           repeats a request until its answer contains TEXT
+ * await TEXT subject body           repeats a request until its answer contains TEXT; with !TEXT, until it does not
  * pull N subject body               a request that may have up to N answers, ended by a status or by silence
  * listen subject                    subscribes; what arrives is gathered by "collect"
  * unlisten                          ends the latest subscription

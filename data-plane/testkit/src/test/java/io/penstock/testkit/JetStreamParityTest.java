@@ -6,9 +6,12 @@ import java.io.IOException;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -21,8 +24,8 @@ import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The same requests to a real nats-server and to our node give the same answers. {@code -Dparity.file=PATH} plays one file
- * of scripts.
+ * The same requests to a real nats-server and to our node give the same answers. {@code -Dparity.file=PATH} plays another
+ * file or folder of scripts.
  */
 @Tag("wire")
 @TestInstance(Lifecycle.PER_CLASS)
@@ -35,13 +38,31 @@ class JetStreamParityTest {
             }
             """;
 
+    private List<Path> files;
     private ServerProcess reference;
     private ServerProcess ours;
 
     @BeforeAll
-    void start(@TempDir Path folder) {
-        reference = ServerProcess.start(Programs.reference(), folder.resolve("reference"), CONFIGURATION);
-        ours = ServerProcess.start(Programs.broker(), folder.resolve("ours"), CONFIGURATION);
+    void start(@TempDir Path folder) throws IOException, URISyntaxException {
+        files = files();
+        String accounts = IntStream.range(0, files.size())
+                .mapToObj(i -> "F%1$d { jetstream: enabled, users: [{user: f%1$d, password: f}] }".formatted(i))
+                .collect(Collectors.joining("\n", "authorization { timeout: 60 }\naccounts {\n", "\n}\n"));
+        reference = ServerProcess.start(Programs.reference(), folder.resolve("reference"), CONFIGURATION + accounts);
+        ours = ServerProcess.start(Programs.broker(), folder.resolve("ours"), CONFIGURATION + accounts);
+    }
+
+    private static List<Path> files() throws IOException, URISyntaxException {
+        String given = System.getProperty("parity.file");
+        Path path = given != null
+                ? Path.of(given)
+                : Path.of(Objects.requireNonNull(JetStreamParityTest.class.getResource("/api"))
+                        .toURI());
+        try (Stream<Path> found = Files.walk(path)) {
+            return found.filter(file -> file.toString().endsWith(".api"))
+                    .sorted()
+                    .toList();
+        }
     }
 
     @AfterAll
@@ -50,37 +71,42 @@ class JetStreamParityTest {
         ours.close();
     }
 
+    /** Scripts mostly wait, so all files play at once on both servers, each in an account of its own. */
     @TestFactory
-    Stream<DynamicContainer> scripts() throws IOException, URISyntaxException {
-        String only = System.getProperty("parity.file");
-        if (only != null) {
-            return Stream.of(file(Path.of(only)));
-        }
-        Path resources = Path.of(Objects.requireNonNull(JetStreamParityTest.class.getResource("/api"))
-                .toURI());
-        try (Stream<Path> files = Files.list(resources)) {
-            return files.sorted().toList().stream().map(this::file);
-        }
-    }
-
-    private DynamicContainer file(Path file) {
-        try {
+    List<DynamicContainer> scripts() throws IOException {
+        List<DynamicContainer> containers = new ArrayList<>();
+        for (Path file : files) {
+            String login = ",\"user\":\"f" + containers.size() + "\",\"pass\":\"f\"";
             List<ApiScript> scripts = ApiScript.parse(Files.readString(file));
-            return DynamicContainer.dynamicContainer(
+            List<CompletableFuture<List<String>>> expected = playInTurn(scripts, reference, login);
+            List<CompletableFuture<List<String>>> actual = playInTurn(scripts, ours, login);
+            containers.add(DynamicContainer.dynamicContainer(
                     file.getFileName().toString(),
-                    scripts.stream().map(script -> DynamicTest.dynamicTest(script.name(), () -> compare(script))));
-        } catch (IOException e) {
-            throw new IllegalStateException(e);
+                    IntStream.range(0, scripts.size())
+                            .mapToObj(i -> DynamicTest.dynamicTest(
+                                    scripts.get(i).name(),
+                                    () -> compare(
+                                            scripts.get(i),
+                                            expected.get(i).join(),
+                                            actual.get(i).join())))));
         }
+        return containers;
     }
 
-    private void compare(ApiScript script) {
-        // At once: scripts that wait for an answer nobody gives wait on both.
-        CompletableFuture<List<String>> expected = CompletableFuture.supplyAsync(
-                () -> ApiPlayer.play(script, reference.port()), Thread::startVirtualThread);
-        List<String> actual = ApiPlayer.play(script, ours.port());
-        assertThat(expected.join()).as("nats-server").noneMatch(line -> line.contains(ApiPlayer.MISSED));
-        assertThat(differences(expected.join(), actual)).as(script.name()).isEmpty();
+    private static List<CompletableFuture<List<String>>> playInTurn(
+            List<ApiScript> scripts, ServerProcess server, String login) {
+        List<CompletableFuture<List<String>>> transcripts = new ArrayList<>();
+        CompletableFuture<List<String>> last = CompletableFuture.completedFuture(List.of());
+        for (ApiScript script : scripts) {
+            last = last.handleAsync((_, _) -> ApiPlayer.play(script, server.port(), login), Thread::startVirtualThread);
+            transcripts.add(last);
+        }
+        return transcripts;
+    }
+
+    private static void compare(ApiScript script, List<String> expected, List<String> actual) {
+        assertThat(expected).as("nats-server").noneMatch(line -> line.contains(ApiPlayer.MISSED));
+        assertThat(differences(expected, actual)).as(script.name()).isEmpty();
     }
 
     /** Only what differs, each difference under the request that led to it. */
