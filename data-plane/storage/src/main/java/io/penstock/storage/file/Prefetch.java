@@ -14,6 +14,9 @@ import java.nio.ByteBuffer;
  * with files of its own. It verifies and reports nothing: the loop does when it loads the message.
  */
 final class Prefetch implements Runnable {
+    /** Windows read for a consumer that reads in order: each change of thread costs it more than the read. */
+    private static final int WINDOWS_IN_ORDER = 4;
+
     private final StoreContext context;
     private final FileBlock block;
     private final SegmentIndex index;
@@ -21,6 +24,7 @@ final class Prefetch implements Runnable {
     private final int count;
     private final int flushed;
     private final int version;
+    private final int windows;
 
     /** Null until a page of the index has to be read. */
     private DiskFile indexFile;
@@ -32,6 +36,7 @@ final class Prefetch implements Runnable {
         this.count = block.count;
         this.flushed = block.flushed;
         this.version = block.version;
+        this.windows = ReadWindows.isReadInOrder(block) ? WINDOWS_IN_ORDER : 1;
         this.index = switch (block.index()) {
             case BlockIndex inMemory -> inMemory.snapshot();
             case PagedIndex paged -> paged.readingFrom(this::indexFile);
@@ -78,23 +83,32 @@ final class Prefetch implements Runnable {
 
     private void read() throws IOException {
         int ordinal = index.ceiling(delta);
-        int start = position(ordinal);
-        int end = Math.min(flushed, Math.max(position(ordinal + 1), start + ReadWindows.WINDOW_BYTES));
-        if (end <= start) {
+        if (position(ordinal) >= flushed) {
             return;
         }
-        if (index instanceof PagedIndex paged) {
-            int behind = ordinal + 1;
-            while (position(behind) < end) {
-                behind++;
-            }
-            paged.cacheRecords(ordinal, behind);
-        }
         try (DiskFile file = context.openSegment(block.path)) {
-            byte[] bytes = new byte[end - start];
-            file.readFully(ByteBuffer.wrap(bytes), start);
-            context.windows.prefetched.add(new Prefetched.Piece(block, version, start, bytes));
+            int left = windows;
+            do {
+                ordinal = readWindow(file, ordinal);
+            } while (--left > 0 && position(ordinal) < flushed && context.windows.prefetched.hasRoom());
         }
+    }
+
+    /** Reads from a message on; answers the first message that the window does not hold whole. */
+    private int readWindow(DiskFile file, int first) throws IOException {
+        int start = position(first);
+        int end = Math.min(flushed, Math.max(position(first + 1), start + ReadWindows.WINDOW_BYTES));
+        int behind = first + 1;
+        while (position(behind) < end) {
+            behind++;
+        }
+        if (index instanceof PagedIndex paged) {
+            paged.cacheRecords(first, behind);
+        }
+        byte[] bytes = new byte[end - start];
+        file.readFully(ByteBuffer.wrap(bytes), start);
+        context.windows.prefetched.add(new Prefetched.Piece(block, version, start, bytes));
+        return position(behind) == end ? behind : Math.max(first + 1, behind - 1);
     }
 
     private int position(int ordinal) {

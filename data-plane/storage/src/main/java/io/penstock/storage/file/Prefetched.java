@@ -36,6 +36,11 @@ final class Prefetched {
         bytes = sum;
     }
 
+    /** Whether reading further ahead is unlikely to push out what another consumer waits for. */
+    boolean hasRoom() {
+        return bytes < MOST_BYTES / 2;
+    }
+
     boolean has(FileBlock block, int position, int length) {
         return bytes > 0 && find(block, position, length, false) != null;
     }

@@ -52,6 +52,10 @@ final class ReadWindows {
         return bytes;
     }
 
+    static boolean isReadInOrder(FileBlock block) {
+        return block.readsInOrder == READS_IN_ORDER;
+    }
+
     /** Whether {@link #read} would not go to the file. */
     boolean has(FileBlock block, int position, int length) {
         return find(block, position, length) != null || prefetched.has(block, position, length);
@@ -85,7 +89,7 @@ final class ReadWindows {
             return use(piece, position);
         }
         DiskFile file = handles.get(block.path, false);
-        if (block.readsInOrder == READS_IN_ORDER && length <= WINDOW_BYTES) {
+        if (isReadInOrder(block) && length <= WINDOW_BYTES) {
             try {
                 return fill(block, file, position, length);
             } catch (IOException e) {

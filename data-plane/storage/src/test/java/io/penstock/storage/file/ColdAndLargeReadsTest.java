@@ -86,7 +86,7 @@ class ColdAndLargeReadsTest {
                 assertThat(store.load(sequence).payload()).isEqualTo(payload(sequence, sequence == 77 ? 300_000 : 100));
             }
             assertThat(loopReads).hasValue(0);
-            assertThat(tasks).isBetween(20, 40);
+            assertThat(tasks).isBetween(6, 16);
         }
     }
 
