@@ -112,4 +112,6 @@ if [ -r /proc/$$/status ]; then
         *) env --default-signal=HUP,INT true 2>/dev/null && heed="env --default-signal=HUP,INT" ;;
     esac
 fi
+# The JVM samples threads for Flight Recorder with USR2 by default, which would start lame duck mode.
+export _JAVA_SR_SIGNUM="${_JAVA_SR_SIGNUM:-16}"
 exec $heed "$java_home/bin/java" @JVM_FLAGS@ $collector $tuning $memory $PENSTOCK_JAVA_OPTS -Dpenstock.executable="$name" -Dpenstock.pid=$$ "$@"

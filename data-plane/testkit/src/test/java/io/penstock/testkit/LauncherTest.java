@@ -35,6 +35,25 @@ class LauncherTest {
     }
 
     @Test
+    void aFlightRecordingDoesNotStartLameDuckMode() throws Exception {
+        Path recording = folder.resolve("node.jfr");
+        Path parent = Files.writeString(folder.resolve("parent"), """
+                #!/bin/sh
+                export PENSTOCK_JAVA_OPTS='-XX:StartFlightRecording=settings=profile,duration=3s,filename=%s'
+                exec '%s' "$@"
+                """.formatted(recording, Programs.broker()));
+        assertThat(parent.toFile().setExecutable(true)).isTrue();
+        try (ServerProcess server = ServerProcess.start(parent, folder, "")) {
+            awaitLog(server, "Server is ready");
+            Awaitility.await("the recording")
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> Files.exists(recording) && Files.size(recording) > 0);
+
+            assertThat(server.logText()).doesNotContain("user defined signal 2");
+        }
+    }
+
+    @Test
     void givesANodeOfAClusterTheCollectorWithShortPauses() throws Exception {
         try (ServerProcess server = ServerProcess.start(Programs.broker(), folder, member())) {
             awaitLog(server, "Server is ready");
