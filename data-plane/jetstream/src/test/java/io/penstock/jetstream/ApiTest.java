@@ -40,7 +40,6 @@ class ApiTest {
                 "\"republish\":{\"dest\":\"T.x\"},\"subjects\":[\"T.>\"]|10052|stream configuration for republish destination forms a cycle",
                 "\"placement\":{\"preferred\":\"n\"}|10052|preferred server not permitted in placement",
                 "\"max_msgs\":-5,\"pedantic\":true|10157|pedantic mode: max_msgs must be set to -1",
-                "\"mirror\":{\"name\":\"x\"}|10052|mirrors not supported by this server",
                 "\"foo\":1|10025|invalid JSON: json: unknown field \"foo\"",
                 "\"retention\":\"x\"|10025|invalid JSON: can not unmarshal \"\\\"x\\\"\"",
             })

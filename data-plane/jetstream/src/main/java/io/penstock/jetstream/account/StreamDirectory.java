@@ -4,6 +4,10 @@ import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -28,6 +32,9 @@ public final class StreamDirectory {
 
     /** Guarded by this. */
     private final SubjectTree subjects = new SubjectTree();
+
+    /** The mirrors that answer direct gets, by the name of their origin. Guarded by this. */
+    private final Map<String, TreeSet<String>> directMirrors = new HashMap<>();
 
     /** These three are written under the lock of this object. */
     private volatile int size;
@@ -56,6 +63,9 @@ public final class StreamDirectory {
     private synchronized void count(Entry entry, int sign) {
         long reserved = sign * Math.max(0, entry.config().maxBytes());
         size += sign;
+        if (entry.config().mirror() != null && entry.config().mirrorDirect()) {
+            countMirror(entry.config(), sign > 0);
+        }
         BiConsumer<String, String> change = sign > 0 ? subjects::add : subjects::remove;
         entry.config()
                 .subjects()
@@ -65,6 +75,21 @@ public final class StreamDirectory {
         } else {
             reservedStorage += reserved;
         }
+    }
+
+    private synchronized void countMirror(StreamConfig mirror, boolean present) {
+        Set<String> names = directMirrors.computeIfAbsent(mirror.mirror().name(), _ -> new TreeSet<>());
+        if (present) {
+            names.add(mirror.name());
+        } else if (names.remove(mirror.name()) && names.isEmpty()) {
+            directMirrors.remove(mirror.mirror().name());
+        }
+    }
+
+    /** A mirror led here that may answer direct gets for this origin; null when there is none. */
+    public synchronized Entry directMirrorOf(String origin) {
+        TreeSet<String> names = directMirrors.get(origin);
+        return names == null ? null : led.get(names.first());
     }
 
     /** Sets whether a replica is the one to answer reads. A stream that moves may be on this node twice. */

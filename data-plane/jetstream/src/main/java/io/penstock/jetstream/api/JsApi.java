@@ -13,6 +13,7 @@ import io.penstock.jetstream.api.stream.DirectGet;
 import io.penstock.jetstream.api.stream.LeaderRequests;
 import io.penstock.jetstream.api.stream.MessageRequests;
 import io.penstock.jetstream.api.stream.PurgeRequests;
+import io.penstock.jetstream.api.stream.StatusRequests;
 import io.penstock.jetstream.api.stream.StreamRequests;
 import io.penstock.jetstream.api.stream.SubjectPages;
 import io.penstock.jetstream.assignment.StreamAssignment;
@@ -39,6 +40,7 @@ public final class JsApi implements ApiHandler {
 
     private final StreamRequests streams;
     private final SubjectPages subjects;
+    private final StatusRequests statuses;
     private final PurgeRequests purges;
     private final ConsumerRequests consumers;
     private final ConsumerChanges consumerChanges;
@@ -51,6 +53,7 @@ public final class JsApi implements ApiHandler {
     public JsApi(JetStreamOptions options, Sessions sessions) {
         streams = new StreamRequests(options);
         subjects = new SubjectPages(options);
+        statuses = new StatusRequests(options);
         purges = new PurgeRequests(options);
         consumers = new ConsumerRequests(options);
         consumerChanges = new ConsumerChanges(options);
@@ -163,6 +166,8 @@ public final class JsApi implements ApiHandler {
             case "INFO" -> streams.info(call, require(named, name));
 
             case "SUBJECTS" -> subjects.list(call, require(named, name));
+            case "STATUS" -> statuses.status(call, require(named, name));
+            case "SCHEDULES" -> statuses.schedules(call, require(named, name));
             case "PURGE" -> purges.purge(call, require(named, name));
             case "SNAPSHOT" -> backups.snapshot(call, require(named, name));
             case "RESTORE" -> backups.restore(call, require(named, name));

@@ -45,6 +45,7 @@ final class Archive {
     /** What a first reading of a tar archive found; null for format 2. */
     private TarSnapshot tar;
 
+    private JsonNode state;
     private long firstSequence;
     private long lastSequence;
     private long lastTimestamp;
@@ -88,11 +89,12 @@ final class Archive {
                 }
                 message(m, most);
                 before[0] = m.sequence();
-                into.message(m.sequence(), m.timestampNanos(), Arrays.copyOf(m.body(), m.headersLength()));
+                into.message(m.sequence(), m.timestampNanos(), m.name(), Arrays.copyOf(m.body(), m.headersLength()));
                 bytes += size.of(m.name().length(), m.headersLength(), m.body().length - m.headersLength());
                 messages++;
                 lastTimestamp = Math.max(lastTimestamp, m.timestampNanos());
             });
+            FeatureEntry.restore(state, into);
         }
     }
 
@@ -143,7 +145,6 @@ final class Archive {
             throw new ArchiveException(
                     "the archive begins with \"" + Subjects.toUtf8(entry.name()) + "\", not " + ArchiveEntry.STATE);
         }
-        JsonNode state;
         try {
             state = JetStreamJson.read(entry.body(), JsonNode.class, false);
         } catch (InvalidJsonException e) {
@@ -175,7 +176,7 @@ final class Archive {
         }
     }
 
-    private static long number(JsonNode state, String field) throws ArchiveException {
+    static long number(JsonNode state, String field) throws ArchiveException {
         JsonNode value = state.path(field);
         boolean known = value.isMissingNode() || (value.isIntegralNumber() && value.canConvertToLong());
         // Above this a sequence could not be followed by others.

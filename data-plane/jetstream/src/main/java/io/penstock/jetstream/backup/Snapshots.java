@@ -59,9 +59,10 @@ public final class Snapshots {
             throw JsError.STREAM_SNAPSHOT.raise(e.getMessage());
         }
         int consumers = request.noConsumers() ? 0 : machine.consumers().size();
-        byte[] state = JetStreamJson.write(show.apply(frozen, consumers));
+        StreamStateInfo state = show.apply(frozen, consumers);
         Stream<ArchiveEntry> head = Stream.concat(
-                Stream.of(new ArchiveEntry(ArchiveEntry.STATE, now, 0, 0, state)),
+                Stream.of(new FeatureEntry(machine.features()))
+                        .map(features -> new ArchiveEntry(ArchiveEntry.STATE, now, 0, 0, features.addedTo(state))),
                 request.noConsumers() ? Stream.empty() : consumers(stream, now));
         StreamStateInfo shown = show.apply(frozen, machine.consumers().size());
         answer.accept(shown);

@@ -10,7 +10,9 @@ public enum MetadataFlag {
     /** The stream may have fewer replicas than its account's minimum. */
     SINGLE_REPLICA("penstock.single_replica"),
     /** Clients cannot delete the stream. */
-    DELETION_PROTECTION("penstock.deletion_protection");
+    DELETION_PROTECTION("penstock.deletion_protection"),
+    /** The stream copies nothing from its origins, and its schedules do not fire. */
+    SUSPENDED("penstock.suspended");
 
     private final String key;
 

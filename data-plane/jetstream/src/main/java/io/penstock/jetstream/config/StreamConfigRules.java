@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 
 /** What a stream's configuration must obey by itself, and its defaults. */
 public final class StreamConfigRules {
@@ -35,8 +36,20 @@ public final class StreamConfigRules {
     private final JetStreamOptions options;
     private final JetStreamLimits limits;
     private final boolean pedantic;
+    private final Function<String, StreamConfig> streams;
 
+    /** For an account without other streams. */
     public StreamConfigRules(JetStreamOptions options, JetStreamLimits limits, boolean pedantic) {
+        this(options, limits, pedantic, _ -> null);
+    }
+
+    /** @param streams the account's stream of a name, or null */
+    public StreamConfigRules(
+            JetStreamOptions options,
+            JetStreamLimits limits,
+            boolean pedantic,
+            Function<String, StreamConfig> streams) {
+        this.streams = streams;
         this.options = options;
         this.limits = limits;
         this.pedantic = pedantic;
@@ -66,7 +79,7 @@ public final class StreamConfigRules {
      */
     public StreamConfig check(StreamConfig given) {
         checkTexts(given);
-        checkSupported(given);
+
         StreamConfig.Builder b = given.toBuilder();
         replicas(given, b);
         b.maxMsgs(unlimited(given.maxMsgs(), "max_msgs"));
@@ -89,8 +102,9 @@ public final class StreamConfigRules {
         }
         durations(given, b);
         flags(given, b);
+        schedules(given, b);
         persistMode(given, b);
-        StreamConfig config = b.build();
+        StreamConfig config = SourceRules.check(b.build(), streams, pedantic);
         config = subjects(config);
         sizes(config);
         transform(config);
@@ -129,21 +143,18 @@ public final class StreamConfigRules {
         return size;
     }
 
-    /** Features of the protocol that this server does not offer are refused, never ignored. */
-    private static void checkSupported(StreamConfig c) {
-        String feature = null;
+    /** The feature of a configuration that the release before does not know, or null. */
+    public static String newFeature(StreamConfig c) {
         if (c.mirror() != null) {
-            feature = "mirrors";
-        } else if (!c.sources().isEmpty()) {
-            feature = "sources";
-        } else if (c.allowMsgCounter()) {
-            feature = "message counters";
-        } else if (c.allowMsgSchedules()) {
-            feature = "message schedules";
+            return "mirrors";
         }
-        if (feature != null) {
-            throw invalid(feature + " not supported by this server");
+        if (!c.sources().isEmpty()) {
+            return "sources";
         }
+        if (c.allowMsgCounter()) {
+            return "message counters";
+        }
+        return c.allowMsgSchedules() ? "message schedules" : null;
     }
 
     private static void replicas(StreamConfig c, StreamConfig.Builder b) {
@@ -171,7 +182,7 @@ public final class StreamConfigRules {
             throw invalid("max age needs to be >= 100ms");
         }
         long window = c.duplicateWindow();
-        if (window == 0) {
+        if (window == 0 && !copies(c)) {
             window = defaultWindow(c.maxAge());
         }
         if (window < 0) {
@@ -188,6 +199,10 @@ public final class StreamConfigRules {
             throw invalid("duplicates window needs to be >= 100ms");
         }
         b.duplicateWindow(window);
+    }
+
+    private static boolean copies(StreamConfig c) {
+        return c.mirror() != null || !c.sources().isEmpty();
     }
 
     private long defaultWindow(long maxAge) {
@@ -208,11 +223,12 @@ public final class StreamConfigRules {
     }
 
     private void flags(StreamConfig c, StreamConfig.Builder b) {
-        if (c.mirrorDirect()) {
-            throw invalid("stream has no mirror but does have mirror direct");
-        }
+
         if (c.denyPurge() && c.allowRollupHdrs()) {
             throw invalid("roll-ups require the purge permission");
+        }
+        if (c.allowMsgCounter()) {
+            counter(c);
         }
         if (c.discardNewPerSubject()) {
             if (c.discard() != DiscardPolicy.NEW) {
@@ -243,6 +259,36 @@ public final class StreamConfigRules {
         }
     }
 
+    private static void counter(StreamConfig c) {
+        if (c.discard() == DiscardPolicy.NEW) {
+            throw invalid("counter stream cannot use discard new");
+        }
+        if (c.allowMsgTtl()) {
+            throw invalid("counter stream cannot use message TTLs");
+        }
+        if (c.allowMsgSchedules()) {
+            throw invalid("counter stream cannot use message schedules");
+        }
+        if (c.retention() != RetentionPolicy.LIMITS) {
+            throw invalid("counter stream can only use limits retention");
+        }
+    }
+
+    private void schedules(StreamConfig c, StreamConfig.Builder b) {
+        if (!c.allowMsgSchedules()) {
+            return;
+        }
+        if (c.discard() == DiscardPolicy.NEW) {
+            throw invalid("message scheduling cannot use discard new");
+        }
+        if (!c.allowRollupHdrs()) {
+            if (pedantic) {
+                throw invalid("message scheduling cannot be set if roll-ups are disabled");
+            }
+            b.allowRollupHdrs(true).denyPurge(false);
+        }
+    }
+
     private static void persistMode(StreamConfig c, StreamConfig.Builder b) {
         if (c.persistMode() != PersistMode.ASYNC) {
             b.persistMode(null);
@@ -256,7 +302,7 @@ public final class StreamConfigRules {
     }
 
     private static StreamConfig subjects(StreamConfig c) {
-        if (c.subjects().isEmpty()) {
+        if (c.subjects().isEmpty() && !copies(c)) {
             return c.toBuilder().subjects(List.of(c.name())).build();
         }
         for (int i = 0; i < c.subjects().size(); i++) {
@@ -362,7 +408,8 @@ public final class StreamConfigRules {
     private static Map<String, String> metadata(StreamConfig c) {
         Map<String, String> metadata = withoutOurs(c.metadata());
         boolean ttl = c.allowMsgTtl() || c.subjectDeleteMarkerTtl() > 0;
-        boolean second = c.allowAtomic() || c.persistMode() == PersistMode.ASYNC;
+        boolean second =
+                c.allowMsgCounter() || c.allowMsgSchedules() || c.allowAtomic() || c.persistMode() == PersistMode.ASYNC;
         metadata.put(LEVEL, c.allowBatched() ? "4" : second ? "2" : ttl ? "1" : "0");
         return metadata;
     }
@@ -394,8 +441,17 @@ public final class StreamConfigRules {
         stays(before.sealed(), next.sealed(), "unseal a sealed stream");
         stays(before.denyDelete(), next.denyDelete(), "cancel deny message deletes");
         stays(before.denyPurge(), next.denyPurge(), "cancel deny purge");
+        if (next.mirror() != null && !next.mirror().equals(before.mirror())) {
+            throw JsError.STREAM_MIRROR_NOT_UPDATABLE.raise();
+        }
         if (before.allowMsgTtl() && !next.allowMsgTtl()) {
             throw invalid("message TTL status can not be disabled");
+        }
+        if (next.allowMsgCounter() != before.allowMsgCounter()) {
+            throw invalid("stream configuration update can not change message counter setting");
+        }
+        if (before.allowMsgSchedules() && !next.allowMsgSchedules()) {
+            throw invalid("message schedules can not be disabled");
         }
         if (next.persistMode() != before.persistMode()) {
             throw invalid("stream configuration update can not change persist mode");

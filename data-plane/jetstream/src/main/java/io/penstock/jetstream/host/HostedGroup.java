@@ -59,7 +59,7 @@ public final class HostedGroup {
         this.solo = name.replicated() ? null : registry.solo();
         this.applier = new GroupApplier(
                 name, services.loop(), services.assignments(), log, stores, parts.room(), new Events());
-        this.leaders = new GroupStreams(applier, services.streams());
+        this.leaders = new GroupStreams(applier, services.streams(), LeaderFeatures.ALL);
         this.reconciler = new Reconciler(
                 applier, leaders, registry, services.pendingRequests(), services.replies(), this::accepts);
         this.exporter = new Exporter(applier, leaders, reconciler);

@@ -28,7 +28,8 @@ final class RequestIntake implements RequestHandler {
     }
 
     /** Pulls and direct gets go straight to the loop of their stream; the others are ordered by the control loop. */
-    void request(InboundMessage message, String subject) {
+    @Override
+    public void request(InboundMessage message, String subject) {
         HostedAccount target = hostOf(ApiSubjects.asksForMessages(subject) ? ApiSubjects.leaderOf(subject) : null)
                 .existing(account.name());
         long heard = subscriber.loop().steady();

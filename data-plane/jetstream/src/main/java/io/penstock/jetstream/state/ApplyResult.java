@@ -12,6 +12,8 @@ public sealed interface ApplyResult
                 PublishResult,
                 BatchResult,
                 FastBatchRecord.Results,
+                SourcedRecord.Result,
+                ScheduleRecord.Result,
                 CheckResult {
     /** The record's stream is not here any more: deleted, or in another group by now. Compared by identity. */
     Refused GONE = new Refused(JsError.STREAM_NOT_FOUND.of());

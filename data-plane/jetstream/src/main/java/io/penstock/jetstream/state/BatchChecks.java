@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /**
  * Decides whether a stream takes an atomic batch: each message is held against the stream as it is and against the
@@ -41,9 +42,13 @@ final class BatchChecks {
         return stream.config().allowAtomic() ? null : JsError.ATOMIC_PUBLISH_DISABLED.of();
     }
 
-    /** What stands against the next message, in the order in which clients know the errors; null when nothing does. */
-    ApiError next(PublishHeaders headers, String subject, int headerBytes, int bodyBytes) {
-        ApiError refused = self(headers, headerBytes, bodyBytes);
+    /**
+     * What stands against the next message, in the order in which clients know the errors; null when nothing does.
+     *
+     * @param rewrite gives {@code message} and {@code headers} the form in which they are stored, or refuses
+     */
+    ApiError next(PublishHeaders headers, String subject, MessageBytes message, Supplier<ApiError> rewrite) {
+        ApiError refused = self(headers, message.headersLength, message.payloadLength);
         if (refused == null) {
             refused = id(headers);
         }
@@ -54,7 +59,10 @@ final class BatchChecks {
             refused = sequences(headers, subject);
         }
         if (refused == null) {
-            refused = PublishChecks.schedule(headers, subject);
+            refused = PublishChecks.schedule(stream, headers, subject, now);
+        }
+        if (refused == null) {
+            refused = rewrite.get();
         }
         if (refused == null && headers.rollup != null) {
             refused = rollup(headers, subject);
@@ -63,7 +71,7 @@ final class BatchChecks {
             return refused;
         }
         messages++;
-        bytes += stream.store().sizeOf(subject.length(), headerBytes, bodyBytes);
+        bytes += stream.store().sizeOf(subject.length(), message.headersLength, message.payloadLength);
         bySubject.merge(subject, 1, Integer::sum);
         return limits(headers, subject);
     }
@@ -79,7 +87,7 @@ final class BatchChecks {
         if (headerBytes > PublishChecks.MAX_HEADERS) {
             return JsError.STREAM_HEADER_EXCEEDS_MAXIMUM.of();
         }
-        ApiError refused = PublishChecks.counterAndStream(stream, headers);
+        ApiError refused = PublishChecks.counterAndStream(stream, headers, bodyBytes);
         return refused == null ? PublishChecks.lifetime(stream, headers) : refused;
     }
 

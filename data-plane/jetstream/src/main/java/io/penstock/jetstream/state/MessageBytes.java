@@ -1,5 +1,7 @@
 package io.penstock.jetstream.state;
 
+import io.penstock.protocol.binary.ByteReader;
+import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /** Where headers and payload of a message lie in an array. Filled again for each message, so that none costs an object. */
@@ -31,5 +33,35 @@ final class MessageBytes {
         crc.update(array, headersOffset, headersLength);
         crc.update(array, payloadOffset, payloadLength);
         return crc.getValue();
+    }
+
+    MessageBytes of(MessageBytes other) {
+        return of(other.array, other.headersOffset, other.headersLength, other.payloadOffset, other.payloadLength);
+    }
+
+    /** Points at a new array with these parts. */
+    MessageBytes of(byte[] headers, byte[] payload) {
+        byte[] both = Arrays.copyOf(headers, headers.length + payload.length);
+        System.arraycopy(payload, 0, both, headers.length, payload.length);
+        return of(both, 0, headers.length, headers.length, payload.length);
+    }
+
+    /** Points at the two blocks that the reader comes to next. */
+    MessageBytes read(ByteReader in) {
+        int headers = in.length();
+        int headersAt = in.position();
+        in.skip(headers);
+        int payload = in.length();
+        int payloadAt = in.position();
+        in.skip(payload);
+        return of(in.array(), headersAt, headers, payloadAt, payload);
+    }
+
+    byte[] copyHeaders() {
+        return Arrays.copyOfRange(array, headersOffset, headersOffset + headersLength);
+    }
+
+    byte[] copyPayload() {
+        return Arrays.copyOfRange(array, payloadOffset, payloadOffset + payloadLength);
     }
 }

@@ -1,11 +1,16 @@
 package io.penstock.jetstream.state;
 
+import io.penstock.jetstream.state.header.HeaderEdits;
 import io.penstock.jetstream.state.header.PublishHeaders;
 import io.penstock.jetstream.state.index.DedupeWindow;
+import io.penstock.jetstream.state.schedule.Schedule;
+import io.penstock.jetstream.state.schedule.ScheduleIndex;
 import io.penstock.protocol.SubjectFilter;
+import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.RetentionPolicy;
+import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StreamStore;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,24 +23,31 @@ final class MessageIntake {
     private final Retention retention;
     private final PublishHeaders headers = new PublishHeaders();
     private final MessageBytes message = new MessageBytes();
+    private final CounterUpdates counters;
 
     MessageIntake(StreamMessages stream, DedupeWindow dedupe, Retention retention) {
         this.stream = stream;
         this.store = stream.store();
         this.dedupe = dedupe;
         this.retention = retention;
+        this.counters = new CounterUpdates(stream, false);
     }
 
-    /** Notes what the headers of a message say that is there already: its id, while the window lasts, and its end. */
-    void restored(long sequence, long timestamp, byte[] block, long now) {
+    /**
+     * Notes what the headers of a message say that is there already: its id, while the window lasts, and its end.
+     *
+     * @return the headers, valid until the next call
+     */
+    PublishHeaders restored(long sequence, long timestamp, byte[] block, long now) {
         headers.parse(block, 0, block.length, false);
         stream.lastMessageId(headers.messageId == null ? "" : headers.messageId);
-        if (headers.messageId != null && now - timestamp < stream.config().duplicateWindow()) {
+        if (headers.messageId != null && now - timestamp < stream.idWindow()) {
             dedupe.add(headers.messageId, sequence, timestamp);
         }
         if (stream.config().allowMsgTtl()) {
             noteLifetime(sequence, timestamp);
         }
+        return headers;
     }
 
     /**
@@ -53,39 +65,115 @@ final class MessageIntake {
             int payloadLength,
             PublishResult result) {
         result.clear();
-        String subject = transformed(publishedSubject, store.state().lastSequence() + 1);
+        long sequence = store.state().lastSequence() + 1;
+        String subject = transformed(publishedSubject, sequence);
         result.subject = subject;
         headers.parse(bytes, headersOffset, headersLength, legacy);
-        ApiError refused = PublishChecks.beforeDedupe(stream, headers, subject, headersLength, payloadLength);
-        if (refused == null && headers.messageId != null && stream.config().duplicateWindow() > 0) {
-            long first = dedupe.find(headers.messageId, now, stream.config().duplicateWindow());
-            if (first > 0) {
-                result.sequence = first;
-                result.duplicate = true;
-                return;
-            }
+        ApiError refused = PublishChecks.beforeDedupe(stream, headers, subject, headersLength, payloadLength, now);
+        if (refused == null && isDuplicate(now, result)) {
+            return;
         }
         if (refused == null) {
             refused = PublishChecks.afterDedupe(stream, headers);
-        }
-        if (refused == null) {
-            refused = PublishChecks.limits(
-                    stream, headers, subject, store.sizeOf(subject.length(), headersLength, payloadLength));
         }
         if (refused != null) {
             result.refuse(refused);
             return;
         }
         message.of(bytes, headersOffset, headersLength, payloadOffset, payloadLength);
-        storeWanted(now, subject, result);
+        storeWithinLimits(sequence, now, subject, result);
+    }
+
+    /**
+     * Takes a message that the stream copied or made itself. No publisher can be told of a header that the stream does not
+     * allow, so such a header is stored and has no effect.
+     *
+     * @param mirrored the origin's sequence, which a mirror keeps; 0 for the next sequence
+     * @param time the message's time
+     */
+    void derive(long mirrored, long time, long now, String givenSubject, MessageBytes bytes, PublishResult result) {
+        result.clear();
+        long sequence = mirrored > 0 ? mirrored : store.state().lastSequence() + 1;
+        String subject = transformed(givenSubject, sequence);
+        result.subject = subject;
+        headers.parse(bytes.array, bytes.headersOffset, bytes.headersLength, false);
+        result.refuse(PublishChecks.sealedOrTooLarge(stream.config(), bytes.headersLength, bytes.payloadLength));
+        if (result.error != null || (mirrored == 0 && isDuplicate(now, result))) {
+            return;
+        }
+        if (mirrored > 0 && headers.messageId != null) {
+            dedupe.expire(now, stream.idWindow());
+        }
+        if (headers.rollup != null && PublishChecks.rollup(stream, headers) != null) {
+            headers.rollup = null;
+        }
+        if (!stream.config().allowMsgTtl()) {
+            headers.ttlNanos = 0;
+        }
+        message.of(bytes);
+        keepForRepublish(result);
+        storeWithinLimits(sequence, time, subject, result);
+        if (!result.stored) {
+            result.payload = null;
+        }
+    }
+
+    private boolean isDuplicate(long now, PublishResult result) {
+        long window = stream.config().duplicateWindow();
+        result.sequence = headers.messageId == null || window <= 0 ? 0 : dedupe.find(headers.messageId, now, window);
+        result.duplicate = result.sequence > 0;
+        return result.duplicate;
+    }
+
+    private void storeWithinLimits(long sequence, long time, String subject, PublishResult result) {
+        ApiError refused = rewrite(counters, subject, result);
+        if (refused == null) {
+            refused = PublishChecks.limits(
+                    stream,
+                    headers,
+                    subject,
+                    store.sizeOf(subject.length(), message.headersLength, message.payloadLength));
+        }
+        if (refused == null) {
+            storeWanted(sequence, time, subject, result);
+        } else {
+            result.refuse(refused);
+            message.release();
+        }
+    }
+
+    /** Gives an increment its total and a schedule its roll-up header; answers why the message is refused, or null. */
+    private ApiError rewrite(CounterUpdates updates, String subject, PublishResult result) {
+        StreamConfig config = stream.config();
+        if (config.allowMsgCounter()) {
+            ApiError refused = updates.rewrite(headers, subject, message, result);
+            if (refused != null) {
+                return refused;
+            }
+        } else if (headers.schedule && headers.rollup == null && config.allowMsgSchedules()) {
+            message.of(HeaderEdits.set(message.copyHeaders(), "Nats-Rollup", "sub"), message.copyPayload());
+            headers.rollup = "sub";
+        } else {
+            return null;
+        }
+        headers.findRequestInfo(message.array, 0, message.headersLength);
+        keepForRepublish(result);
+        return PublishChecks.sealedOrTooLarge(config, message.headersLength, message.payloadLength);
+    }
+
+    private void keepForRepublish(PublishResult result) {
+        if (stream.config().republish() != null) {
+            result.headers = message.copyHeaders();
+            result.payload = message.copyPayload();
+        }
     }
 
     /** Stores what is wanted of the message, which passed all checks. */
-    private void storeWanted(long now, String subject, PublishResult result) {
+    private void storeWanted(long sequence, long now, String subject, PublishResult result) {
         if (headers.requestInfoStart >= 0) {
             dropRequestInfo();
         }
-        store(now, subject, result);
+        store(sequence, now, subject, result);
         message.release();
     }
 
@@ -97,41 +185,49 @@ final class MessageIntake {
         }
         BatchChecks checks = new BatchChecks(stream, dedupe, now);
         long next = store.state().lastSequence() + 1;
-        List<String> subjects = new ArrayList<>(batch.messages().size());
+        CounterUpdates staged = new CounterUpdates(stream, true);
+        List<PublishResult> results = new ArrayList<>(batch.messages().size());
+        List<MessageBytes> checked = new ArrayList<>(batch.messages().size());
         for (BatchRecord.Message part : batch.messages()) {
             String subject = transformed(part.subject(), next++);
-            subjects.add(subject);
+            PublishResult result = new PublishResult();
+            result.subject = subject;
+            results.add(result);
             headers.parse(batch.array(), part.headersOffset(), part.headersLength(), batch.legacy());
-            refused = checks.next(headers, subject, part.headersLength(), part.payloadLength());
+            message.of(
+                    batch.array(),
+                    part.headersOffset(),
+                    part.headersLength(),
+                    part.payloadOffset(),
+                    part.payloadLength());
+            refused = checks.next(headers, subject, message, () -> rewrite(staged, subject, result));
+            checked.add(new MessageBytes().of(message));
+            message.release();
             if (refused != null) {
                 return BatchResult.refused(refused);
             }
         }
-        List<PublishResult> results = new ArrayList<>(subjects.size());
-        for (int i = 0; i < subjects.size(); i++) {
-            results.add(storeOf(now, batch, batch.messages().get(i), subjects.get(i)));
+        for (int i = 0; i < results.size(); i++) {
+            message.of(checked.get(i));
+            headers.parse(message.array, message.headersOffset, message.headersLength, batch.legacy());
+            storeWanted(store.state().lastSequence() + 1, now, results.get(i).subject, results.get(i));
         }
         return new BatchResult(results.getLast().sequence, results, null);
-    }
-
-    private PublishResult storeOf(long now, BatchRecord batch, BatchRecord.Message part, String subject) {
-        PublishResult result = new PublishResult();
-        result.subject = subject;
-        headers.parse(batch.array(), part.headersOffset(), part.headersLength(), batch.legacy());
-        message.of(
-                batch.array(), part.headersOffset(), part.headersLength(), part.payloadOffset(), part.payloadLength());
-        storeWanted(now, subject, result);
-        return result;
     }
 
     private String transformed(String subject, long sequence) {
         if (stream.transform() == null) {
             return subject;
         }
-        long seed = sequence * 0x9E3779B97F4A7C15L;
-        String changedSubject =
-                stream.transform().apply(subject, bound -> (int) Long.remainderUnsigned(seed ^ (seed >>> 32), bound));
+
+        String changedSubject = stream.transform().apply(subject, bound -> draw(sequence, bound));
         return changedSubject == null ? subject : changedSubject;
+    }
+
+    /** The number for a transform's {@code random()}, which all replicas must agree on. */
+    static int draw(long sequence, int bound) {
+        long seed = sequence * 0x9E3779B97F4A7C15L;
+        return (int) Long.remainderUnsigned(seed ^ (seed >>> 32), bound);
     }
 
     /** Makes the message a copy without what only its receivers were to see. */
@@ -157,16 +253,17 @@ final class MessageIntake {
         message.of(copy, left - kept, kept, left, message.payloadLength);
     }
 
-    private void store(long now, String subject, PublishResult result) {
-        long sequence = store.state().lastSequence() + 1;
+    private void store(long sequence, long now, String subject, PublishResult result) {
         result.timestamp = now;
         if (stream.config().retention() == RetentionPolicy.INTEREST && !retention.hasInterest(subject)) {
             store.skip(sequence, now);
             accepted(sequence, now, result);
+            followSchedules(0, now, subject);
             stream.events().skipped(sequence);
             if (headers.rollup != null && !headers.legacy) {
                 rollup(sequence, subject);
             }
+            endSchedule(sequence);
             return;
         }
         if (stream.config().republish() != null) {
@@ -176,6 +273,7 @@ final class MessageIntake {
         if (headers.rollup != null && headers.rollup.equalsIgnoreCase("all")) {
             stream.rollUpAll();
         }
+        followSchedules(sequence, now, subject);
         stream.append(sequence, now, subject, message);
         accepted(sequence, now, result);
         result.stored = true;
@@ -184,13 +282,35 @@ final class MessageIntake {
         if (headers.rollup != null) {
             rollup(sequence, subject);
         }
+        endSchedule(sequence);
         retention.stored(subject);
+    }
+
+    /** A mirror follows its origin's schedules too, so that they go on when it is promoted. */
+    private void followSchedules(long sequence, long time, String subject) {
+        ScheduleIndex index = stream.features().schedules();
+        boolean follows = stream.config().allowMsgSchedules() || stream.config().mirror() != null;
+        if (!index.isEmpty() || (headers.schedule && follows)) {
+            long scheduler = headers.scheduler == null ? 0 : stream.lastOn(headers.scheduler);
+            index.follow(headers, sequence, time, stream.lastOn(subject), scheduler);
+            stream.touched();
+        }
+    }
+
+    /** Purges the subject of the schedule that this message ends. */
+    private void endSchedule(long sequence) {
+        if (Schedule.PURGE.equals(headers.scheduleNext)
+                && headers.scheduler != null
+                && stream.config().allowRollupHdrs()
+                && Subjects.isValidLiteral(headers.scheduler)) {
+            stream.rollUp(SubjectFilter.of(headers.scheduler), sequence);
+        }
     }
 
     private void accepted(long sequence, long now, PublishResult result) {
         result.sequence = sequence;
         stream.lastMessageId(headers.messageId == null ? "" : headers.messageId);
-        if (headers.messageId != null && stream.config().duplicateWindow() > 0) {
+        if (headers.messageId != null && stream.idWindow() > 0) {
             dedupe.add(headers.messageId, sequence, now);
             stream.touched();
         }

@@ -1,6 +1,8 @@
 package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.header.PublishHeaders;
+import io.penstock.jetstream.state.schedule.Schedule;
+import io.penstock.jetstream.state.schedule.ScheduleIndex;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
@@ -22,25 +24,16 @@ final class PublishChecks {
 
     /** What stands against the message before its id is looked up, or null. */
     static ApiError beforeDedupe(
-            StreamMessages stream, PublishHeaders headers, String subject, int headerBytes, int bodyBytes) {
-        StreamConfig config = stream.config();
-        if (config.sealed()) {
-            return JsError.STREAM_SEALED.of();
-        }
-        if (config.maxMsgSize() >= 0 && (long) headerBytes + bodyBytes > config.maxMsgSize()) {
-            return JsError.STREAM_MESSAGE_EXCEEDS_MAXIMUM.of();
-        }
-        if (headerBytes > MAX_HEADERS) {
-            return JsError.STREAM_HEADER_EXCEEDS_MAXIMUM.of();
-        }
-        if (headerBytes == 0) {
-            return null;
+            StreamMessages stream, PublishHeaders headers, String subject, int headerBytes, int bodyBytes, long now) {
+        ApiError refused = sealedOrTooLarge(stream.config(), headerBytes, bodyBytes);
+        if (refused != null || headerBytes == 0) {
+            return refused;
         }
         if (headers.batch) {
             // Messages of batches come as one record.
             return JsError.ATOMIC_PUBLISH_DISABLED.of();
         }
-        ApiError refused = counterAndStream(stream, headers);
+        refused = counterAndStream(stream, headers, bodyBytes);
         if (refused == null && headers.ttlNanos != PublishHeaders.TTL_INVALID) {
             refused = lifetime(stream, headers);
         }
@@ -48,7 +41,7 @@ final class PublishChecks {
             refused = sequences(stream, headers, subject);
         }
         if (refused == null) {
-            refused = schedule(headers, subject);
+            refused = schedule(stream, headers, subject, now);
         }
         if (refused != null) {
             return refused;
@@ -56,8 +49,21 @@ final class PublishChecks {
         return headers.source == null ? null : JsError.MESSAGE_SOURCE_HDR_NOT_ALLOWED.of();
     }
 
-    /** Whether the message is meant for a counter or for another stream; null when neither. */
-    static ApiError counterAndStream(StreamMessages stream, PublishHeaders headers) {
+    static ApiError sealedOrTooLarge(StreamConfig config, int headerBytes, int bodyBytes) {
+        if (config.sealed()) {
+            return JsError.STREAM_SEALED.of();
+        }
+        if (config.maxMsgSize() >= 0 && (long) headerBytes + bodyBytes > config.maxMsgSize()) {
+            return JsError.STREAM_MESSAGE_EXCEEDS_MAXIMUM.of();
+        }
+        return headerBytes > MAX_HEADERS ? JsError.STREAM_HEADER_EXCEEDS_MAXIMUM.of() : null;
+    }
+
+    /** Whether the message is an increment that is refused, or is meant for another stream; null when neither. */
+    static ApiError counterAndStream(StreamMessages stream, PublishHeaders headers, int bodyBytes) {
+        if (headers.increment != null && stream.config().allowMsgCounter()) {
+            return CounterUpdates.check(headers, bodyBytes);
+        }
         if (headers.increment != null) {
             return INTEGER.matcher(headers.increment).matches()
                     ? JsError.MESSAGE_INCR_DISABLED.of()
@@ -76,21 +82,38 @@ final class PublishChecks {
         return headers.ttlNanos == PublishHeaders.TTL_INVALID ? JsError.MESSAGE_TTL_INVALID.of() : null;
     }
 
-    /** The error for a message that sets or ends a schedule; null when it does neither. */
-    static ApiError schedule(PublishHeaders headers, String subject) {
+    /** Why a message may not set or end a schedule; null when it may, or does neither. */
+    static ApiError schedule(StreamMessages stream, PublishHeaders headers, String subject, long now) {
+        boolean allowed = stream.config().allowMsgSchedules();
         if (headers.schedule) {
-            return JsError.MESSAGE_SCHEDULES_DISABLED.of();
+            if (!allowed || headers.scheduleBlock == null) {
+                return JsError.MESSAGE_SCHEDULES_DISABLED.of();
+            }
+            ApiError refused = Schedule.of(headers.scheduleBlock).check(stream.config(), subject, now);
+            if (refused != null) {
+                return refused;
+            }
+            if (headers.rollup != null && !headers.rollup.equalsIgnoreCase("sub")) {
+                return JsError.MESSAGE_SCHEDULES_ROLLUP_INVALID.of();
+            }
         }
         if (headers.scheduleNext == null && headers.scheduler == null) {
             return null;
         }
-        boolean endsSchedule = "purge".equals(headers.scheduleNext)
+        boolean endsSchedule = Schedule.PURGE.equals(headers.scheduleNext)
                 && headers.scheduler != null
                 && !headers.scheduler.equals(subject)
                 && Subjects.isValidLiteral(headers.scheduler);
-        return endsSchedule
-                ? JsError.MESSAGE_SCHEDULES_DISABLED.of()
-                : JsError.MESSAGE_SCHEDULES_SCHEDULER_INVALID.of();
+        if (!endsSchedule) {
+            return JsError.MESSAGE_SCHEDULES_SCHEDULER_INVALID.of();
+        }
+        if (!allowed) {
+            return JsError.MESSAGE_SCHEDULES_DISABLED.of();
+        }
+        // Ending a schedule purges its subject, which must not hit ordinary messages.
+        long last = stream.lastOn(headers.scheduler);
+        boolean ordinary = last > 0 && stream.features().schedules().dueOf(last) == ScheduleIndex.ABSENT;
+        return ordinary ? JsError.MESSAGE_SCHEDULES_SCHEDULER_INVALID.of() : null;
     }
 
     private static ApiError sequences(StreamMessages stream, PublishHeaders headers, String subject) {

@@ -25,7 +25,18 @@ public final class PublishResult implements ApplyResult {
     /** Time it was stored, nanoseconds since the epoch. */
     public long timestamp;
 
+    /** The new total of a counter, or null. */
+    public String total;
+
+    /** The message as it was stored, when the stream republishes and it differs from the record; else null. */
+    public byte[] headers;
+
+    public byte[] payload;
+
     void clear() {
+        total = null;
+        headers = null;
+        payload = null;
         sequence = 0;
         duplicate = false;
         error = null;

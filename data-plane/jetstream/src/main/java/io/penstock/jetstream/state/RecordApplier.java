@@ -1,6 +1,8 @@
 package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.ApplyResult.Status;
+import io.penstock.jetstream.state.consumer.Receipts;
+import io.penstock.jetstream.state.consumer.Ticket;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.jetstream.ConsumerAction;
@@ -16,7 +18,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.LongStream;
 
 /** Decodes the records that change one stream, and applies them to it. */
-final class RecordApplier {
+public final class RecordApplier {
     private final boolean replicated;
     private final BiConsumer<StreamMachine, long[]> messagesLost;
     private final PublishResult published = new PublishResult();
@@ -24,6 +26,14 @@ final class RecordApplier {
     RecordApplier(boolean replicated, BiConsumer<StreamMachine, long[]> messagesLost) {
         this.replicated = replicated;
         this.messagesLost = messagesLost;
+    }
+
+    /** Applies a whole record to a stream in memory, whose messages do not pass the log. */
+    public static ApplyResult applyUnlogged(StreamMachine stream, long now, byte[] record) {
+        ByteReader in = new ByteReader(record);
+        RecordType type = RecordType.of(in.u8());
+        in.varint();
+        return new RecordApplier(false, (_, _) -> {}).apply(type, stream, now, in);
     }
 
     /** @param in at the record's body */
@@ -41,6 +51,10 @@ final class RecordApplier {
             case PUBLISH_BATCH, PUBLISH_BATCH_V2 ->
                 stream.publishBatch(now, BatchRecord.read(in, type == RecordType.PUBLISH_BATCH));
             case PUBLISH_FAST -> FastBatchRecord.apply(stream, now, in);
+            case PUBLISH_ONCE -> publishOnce(stream, now, in);
+            case SOURCED -> SourcedRecord.apply(stream, now, in);
+            case SOURCE_RESET -> SourcedRecord.applyReset(stream, in);
+            case SCHEDULED -> ScheduleRecord.apply(stream, now, in);
             case STREAM_UPDATE -> update(stream, in);
             case PURGE -> purge(stream, in);
             case MESSAGE_DELETE -> Status.found(stream.remove(in.varint(), null, in.bool()));
@@ -72,6 +86,23 @@ final class RecordApplier {
             case UNFENCE -> stream.unfence(in.varint());
             default -> throw new IllegalStateException("record " + type + " in the wrong place");
         }
+    }
+
+    private PublishResult publishOnce(StreamMachine stream, long now, ByteReader in) {
+        Ticket ticket = Ticket.read(in);
+        Receipts receipts = stream.features().receipts();
+        published.clear();
+        switch (receipts.check(ticket)) {
+            case STORED_BEFORE -> published.duplicate = true;
+            case OUT_OF_ORDER -> published.refuse(JsError.STREAM_WRONG_LAST_SEQUENCE_CONSTANT.of());
+            case NEW -> {
+                if (publish(stream, false, now, in).error == null) {
+                    receipts.note(ticket, now);
+                    stream.messages().touched();
+                }
+            }
+        }
+        return published;
     }
 
     private PublishResult publish(StreamMachine stream, boolean legacy, long now, ByteReader in) {

@@ -65,9 +65,17 @@ public enum RecordType {
      */
     DEFERRED(27),
     /** Does one slice of a deferred removal, and forgets the message ids that have left the duplicate window. */
-    CLEANUP(28);
+    CLEANUP(28),
+    /** Stores messages of a mirror or source, and advances its position. Body: see {@link SourcedRecord}. */
+    SOURCED(29),
+    /** Sets the position of a mirror or source whose origin was replaced. Body: see {@link SourcedRecord}. */
+    SOURCE_RESET(30),
+    /** Fires schedules, or sets when they are due. Body: see {@link ScheduleRecord}. */
+    SCHEDULED(31),
+    /** Stores a message unless its sender's ticket was stored before. Body: ticket, then as {@link #PUBLISH_V2}. */
+    PUBLISH_ONCE(40);
 
-    private static final RecordType[] BY_CODE = new RecordType[32];
+    private static final RecordType[] BY_CODE = new RecordType[64];
 
     static {
         for (RecordType type : values()) {
@@ -88,7 +96,15 @@ public enum RecordType {
     /** Whether it brings messages or a consumer's progress, and so changes no configuration. */
     boolean carriesTraffic() {
         return switch (this) {
-            case PUBLISH, PUBLISH_V2, PUBLISH_BATCH, PUBLISH_BATCH_V2, PUBLISH_FAST, CONSUMER_OPS -> true;
+            case PUBLISH,
+                    PUBLISH_V2,
+                    PUBLISH_BATCH,
+                    PUBLISH_BATCH_V2,
+                    PUBLISH_FAST,
+                    CONSUMER_OPS,
+                    SOURCED,
+                    SCHEDULED,
+                    PUBLISH_ONCE -> true;
             default -> false;
         };
     }

@@ -1,11 +1,17 @@
 package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.consumer.ConsumerProgress;
+import io.penstock.jetstream.state.header.PublishHeaders;
+import io.penstock.jetstream.state.schedule.ScheduleIndex;
+import io.penstock.jetstream.state.source.Source;
+import io.penstock.jetstream.state.source.SourcePosition;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ConsumerAction;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.store.MemoryStreamStore;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Gathers what a stream that comes from a backup is beside its messages: consumers, message ids, ends of life. Nothing of
@@ -14,6 +20,9 @@ import io.penstock.storage.store.MemoryStreamStore;
 public final class RestoredStream {
     private final StreamMachine scratch;
     private final long now;
+
+    /** The sequence of the schedule on each subject that has one. */
+    private final Map<String, Long> scheduled = new HashMap<>();
 
     /**
      * @param config as the stream will have it
@@ -47,8 +56,38 @@ public final class RestoredStream {
     }
 
     /** Notes what a message's headers say of it; sequences rise. */
-    public void message(long sequence, long timestampNanos, byte[] headers) {
-        scratch.intake().restored(sequence, timestampNanos, headers, now);
+    public void message(long sequence, long timestampNanos, String subject, byte[] block) {
+        PublishHeaders headers = scratch.intake().restored(sequence, timestampNanos, block, now);
+        StreamConfig config = scratch.config();
+        SourcePosition position = headers.source == null ? null : SourcePosition.ofHeader(headers.source, sequence);
+        if (config.mirror() != null) {
+            position = new SourcePosition(Source.MIRROR_KEY, "", sequence, timestampNanos, sequence);
+        }
+        if (position != null && scratch.sources().containsKey(position.key())) {
+            scratch.features().positions().put(position);
+        }
+        if (config.allowMsgSchedules() || config.mirror() != null) {
+            long scheduler = headers.scheduler == null ? 0 : scheduled.getOrDefault(headers.scheduler, 0L);
+            Long replaced = headers.schedule ? scheduled.put(subject, sequence) : scheduled.remove(subject);
+            scratch.features()
+                    .schedules()
+                    .follow(headers, sequence, timestampNanos, replaced == null ? 0 : replaced, scheduler);
+        }
+    }
+
+    /** Takes a position that the archive states, after its messages: the message that showed it may be gone. */
+    public void position(SourcePosition position) {
+        if (scratch.sources().containsKey(position.key())) {
+            scratch.features().positions().put(position);
+        }
+    }
+
+    /** Takes the time that the archive states for a schedule, after its messages. */
+    public void due(long sequence, long due) {
+        ScheduleIndex schedules = scratch.features().schedules();
+        if (schedules.dueOf(sequence) != ScheduleIndex.ABSENT) {
+            schedules.put(sequence, due);
+        }
     }
 
     /** The body of the record that makes the stream whole, once its messages are there. */
@@ -58,7 +97,7 @@ public final class RestoredStream {
         out.varint(firstSequence).varint(lastSequence).varint(lastTimestampNanos);
         // Nothing was sent that is missing here.
         out.varint(0);
-        return out.block(scratch.encodeWhole()).bool(true).toBytes();
+        return StreamCopy.withFeatures(out.block(scratch.encodeWhole()).bool(true), scratch);
     }
 
     /** The body of a record that brings messages: how one message is added to it. */

@@ -93,6 +93,9 @@ final class Retention {
                         && held.messages() > stream.config().maxMsgsPerSubject();
                 held = store.subject(subject)) {
             stream.remove(held.firstSequence(), subject, false);
+            if (stream.config().discard() == DiscardPolicy.OLD) {
+                stream.events().discarded();
+            }
             removed++;
         }
         return removed;
@@ -106,6 +109,7 @@ final class Retention {
                 return false;
             }
             stream.remove(store.state().firstSequence(), null, false);
+            stream.events().discarded();
         }
         return true;
     }

@@ -14,6 +14,7 @@ import io.penstock.storage.StreamStore;
  * <pre>
  *   first sequence | last sequence | last time | ranges | (from, length)* missing between first and last
  *   | configuration, consumers, message ids and ends of life | whether limits may be exceeded, absent for no
+ *   | the {@link FeatureState}, absent while it is empty
  * </pre>
  */
 public final class StreamCopy {
@@ -45,27 +46,32 @@ public final class StreamCopy {
         ByteWriter out = new ByteWriter(4096);
         out.varint(state.firstSequence()).varint(state.lastSequence()).varint(state.lastTimestampNanos());
         ByteWriter ranges = new ByteWriter(1024);
-        long[] range = {-1, 0, 0};
-        stream.store().deleted(sequence -> {
-            if (range[0] >= 0 && sequence == range[0] + range[1]) {
-                range[1]++;
-            } else {
-                endRange(ranges, range);
-                range[0] = sequence;
-                range[1] = 1;
-            }
-            return true;
-        });
-        endRange(ranges, range);
-        out.varint(range[2]).raw(ranges.array(), 0, ranges.length());
-        return out.block(stream.encodeWhole()).toBytes();
+        long count = 0;
+        for (long from = firstMissing(stream.store(), 0); from > 0; count++) {
+            long held = stream.store().nextSequence(SubjectFilter.ALL, from);
+            long end = held == 0 ? state.lastSequence() + 1 : held;
+            ranges.varint(from).varint(end - from);
+            from = firstMissing(stream.store(), end);
+        }
+        out.varint(count).raw(ranges).block(stream.encodeWhole());
+        return stream.features().isEmpty() ? out.toBytes() : withFeatures(out.bool(false), stream);
     }
 
-    private static void endRange(ByteWriter ranges, long[] range) {
-        if (range[0] >= 0) {
-            ranges.varint(range[0]).varint(range[1]);
-            range[2]++;
+    static byte[] withFeatures(ByteWriter out, StreamMachine stream) {
+        if (!stream.features().isEmpty()) {
+            stream.features().freeze().accept(out);
         }
+        return out.toBytes();
+    }
+
+    /** The first deleted sequence from this one on, or 0. A mirror's gaps can be too long to visit. */
+    private static long firstMissing(StreamStore store, long from) {
+        long[] found = {0};
+        store.deleted(from, Long.MAX_VALUE, sequence -> {
+            found[0] = sequence;
+            return false;
+        });
+        return found[0];
     }
 
     static void takeMessages(StreamMachine stream, ByteReader in) {
@@ -75,20 +81,10 @@ public final class StreamCopy {
             long sequence = in.varint();
             long time = in.varint();
             String subject = in.latin();
-            int headers = in.length();
-            int headersAt = in.position();
-            in.skip(headers);
-            int payload = in.length();
-            int payloadAt = in.position();
-            in.skip(payload);
+            message.read(in);
             // A piece that two leaders of the group put into the log counts once.
             if (sequence > store.state().lastSequence()) {
-                stream.messages()
-                        .append(
-                                sequence,
-                                time,
-                                subject,
-                                message.of(in.array(), headersAt, headers, payloadAt, payload));
+                stream.messages().append(sequence, time, subject, message);
             }
         }
     }
@@ -113,8 +109,13 @@ public final class StreamCopy {
         if (last > store.state().lastSequence()) {
             store.skip(last, lastTime);
         }
-        stream.adopt(new ByteReader(in.block()));
-        if (in.hasMore() && in.bool()) {
+        byte[] whole = in.block();
+        boolean mayExceedLimits = in.hasMore() && in.bool();
+        if (in.hasMore()) {
+            stream.features().decode(in);
+        }
+        stream.adopt(new ByteReader(whole));
+        if (mayExceedLimits) {
             stream.retention().enforceAll();
         }
     }

@@ -25,6 +25,9 @@ public interface StreamEvents {
     /** One message went. {@code subject} is null when it is not known. */
     default void removed(long sequence, String subject) {}
 
+    /** A limit removed a message under {@code discard: old}; {@link #removed} was called before. */
+    default void discarded() {}
+
     /** Many messages went at once. */
     default void purged() {}
 

@@ -6,6 +6,7 @@ import io.penstock.jetstream.state.consumer.ConsumerTable;
 import io.penstock.jetstream.state.consumer.StartSearches;
 import io.penstock.jetstream.state.index.DedupeWindow;
 import io.penstock.jetstream.state.index.LostSequences;
+import io.penstock.jetstream.state.source.Source;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -23,6 +24,8 @@ import io.penstock.storage.StreamState;
 import io.penstock.storage.StreamStore;
 import java.io.IOException;
 import java.util.Collection;
+import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -37,6 +40,9 @@ public final class StreamMachine implements Checkpointed {
     public static final int EXPIRED_PER_TICK = 500;
 
     private static final int FORMAT = 2;
+
+    /** As {@link #FORMAT}, with a {@link FeatureState} behind the rolling checksum. */
+    private static final int FEATURE_FORMAT = 3;
 
     /** What the first release wrote: without generation and version. */
     private static final int FIRST_FORMAT = 1;
@@ -116,7 +122,11 @@ public final class StreamMachine implements Checkpointed {
     /** Takes over a configuration that was checked before. */
     public void reconfigure(StreamConfig next) {
         StreamConfig before = config();
+        Set<String> sourced = sources().keySet();
         configure(next);
+        features()
+                .positions()
+                .reconfigured(sourced, sources().keySet(), store.state().firstSequence());
         retention.reconfigured(before);
         messages.events().reconfigured();
     }
@@ -188,13 +198,23 @@ public final class StreamMachine implements Checkpointed {
         }
         return dedupe.held() < IDS_WORTH_A_RECORD
                 ? Long.MAX_VALUE
-                : dedupe.lastAdded() + Math.clamp(config().duplicateWindow(), 0, GoTime.LONGEST_WAIT);
+                : dedupe.lastAdded() + Math.clamp(messages.idWindow(), 0, GoTime.LONGEST_WAIT);
     }
 
     /** Applies a {@link RecordType#CLEANUP}. */
     public void cleanUp(long now) {
-        dedupe.expire(now, config().duplicateWindow());
+        dedupe.expire(now, messages.idWindow());
         retention.slice();
+    }
+
+    /** For reading only. */
+    public FeatureState features() {
+        return messages.features();
+    }
+
+    /** The mirror or the sources, by key. */
+    public Map<String, Source> sources() {
+        return messages.sources();
     }
 
     public LostSequences lost() {
@@ -341,9 +361,9 @@ public final class StreamMachine implements Checkpointed {
     public static StreamMachine recover(long id, String account, StreamStore file, Supplier<StreamStore> memory) {
         ByteReader in = new ByteReader(file.checkpointAttachment());
         int format = in.u8();
-        if (format != FORMAT && format != FIRST_FORMAT) {
+        if (format < FIRST_FORMAT || format > FEATURE_FORMAT) {
             throw new IllegalStateException("checkpoint of stream " + id + " has format " + format
-                    + ", this version reads format " + FORMAT + "; start the version that wrote it");
+                    + ", this version reads format " + FEATURE_FORMAT + "; start the version that wrote it");
         }
         long created = in.varint();
         StreamConfig config = JetStreamJson.readOwn(in.block(), StreamConfig.class);
@@ -353,6 +373,9 @@ public final class StreamMachine implements Checkpointed {
         if (format != FIRST_FORMAT) {
             machine.placement = StreamPlacement.decode(in);
             machine.messages.rolling(in.varint());
+        }
+        if (format == FEATURE_FORMAT) {
+            machine.features().decode(in);
         }
         machine.encoding.decode(in, !inMemory);
         machine.messages.checkpointed();
@@ -366,10 +389,12 @@ public final class StreamMachine implements Checkpointed {
         StreamPlacement placed = placement;
         long rolling = messages.rolling();
         int capacity = (int) Math.min(1L << 30, 1024 + (long) consumers.size() * ENCODED_CONSUMER_BYTES);
-        Consumer<ByteWriter> state = encoding.freeze(!isVolatile());
+        boolean plain = isVolatile() || features().isEmpty();
+        Consumer<ByteWriter> state =
+                plain ? encoding.freeze(!isVolatile()) : features().freeze().andThen(encoding.freeze(true));
         return () -> {
             ByteWriter out = new ByteWriter(capacity);
-            out.u8(FORMAT).varint(created).block(JetStreamJson.write(config));
+            out.u8(plain ? FORMAT : FEATURE_FORMAT).varint(created).block(JetStreamJson.write(config));
             placed.encode(out);
             state.accept(out.varint(rolling));
             return out.toBytes();
@@ -426,7 +451,7 @@ public final class StreamMachine implements Checkpointed {
         sum = (sum * 31 + state.bytes()) * 31 + state.firstSequence();
         sum = (sum * 31 + state.lastSequence()) * 31 + state.subjects();
         sum = (sum * 31 + version()) * 31 + phase().code();
-        return consumers.digest(sum);
+        return consumers.digest(features().digest(sum));
     }
 
     /** A number that two equal states share: state, messages and consumers. */
@@ -469,6 +494,10 @@ public final class StreamMachine implements Checkpointed {
         }
     }
 
+    public StreamEvents listener() {
+        return messages.events();
+    }
+
     /** Who hears of changes from now on. */
     public void listen(StreamEvents listener) {
         messages.listen(listener);
@@ -479,7 +508,10 @@ public final class StreamMachine implements Checkpointed {
      * differs between replicas.
      */
     public long memoryBytes() {
-        long indexes = dedupe.memoryBytes() + messages.expiry().memoryBytes() + lost().memoryBytes();
+        long indexes = dedupe.memoryBytes()
+                + messages.expiry().memoryBytes()
+                + lost().memoryBytes()
+                + features().memoryBytes();
         long ofConsumers =
                 consumers.memoryBytes() + (long) consumers.size() * ENCODED_CONSUMER_BYTES + searches.memoryBytes();
         return FIXED_BYTES + store.memoryBytes() + indexes + ofConsumers;

@@ -4,6 +4,8 @@ import io.penstock.jetstream.state.consumer.StartSearches;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.index.ExpiryIndex;
 import io.penstock.jetstream.state.index.LostSequences;
+import io.penstock.jetstream.state.schedule.ScheduleIndex;
+import io.penstock.jetstream.state.source.Source;
 import io.penstock.protocol.InvalidTransformException;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.SubjectTransform;
@@ -12,6 +14,9 @@ import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.storage.StreamStore;
 import io.penstock.storage.SubjectState;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.function.LongPredicate;
 import org.agrona.collections.Hashing;
 
 /**
@@ -25,12 +30,18 @@ final class StreamMessages {
     /** A roll-up of up to this many messages reports each, which spares consumers a recount. */
     private static final int MOST_REPORTED_SINGLY = 64;
 
+    /** How long a mirror without a duplicate window keeps message ids, for the time after its promotion. */
+    private static final long MIRROR_ID_WINDOW_NANOS = 120_000_000_000L;
+
     private final StreamStore store;
     private final boolean replicated;
     private final StartSearches searches;
     private final ExpiryIndex expiry = new ExpiryIndex();
     private final LostSequences lost = new LostSequences();
 
+    private final FeatureState features = new FeatureState();
+    private final ScheduleIndex schedules = features.schedules();
+    private Map<String, Source> sources = Map.of();
     private StreamConfig config;
     private SubjectTransform transform;
     private StreamEvents events = StreamEvents.NONE;
@@ -49,6 +60,7 @@ final class StreamMessages {
 
     void configure(StreamConfig next) {
         config = next;
+        sources = Source.allOf(next);
         transform = null;
         if (next.subjectTransform() != null) {
             try {
@@ -108,6 +120,7 @@ final class StreamMessages {
             rolling = (rolling + Hashing.hash(sequence)) & Long.MAX_VALUE;
         }
         expiry.removed(sequence);
+        schedules.remove(sequence);
         events.removed(sequence, known);
         return true;
     }
@@ -128,7 +141,9 @@ final class StreamMessages {
      */
     long purge(SubjectFilter filter, long belowSequence, long keep) {
         searches.beforePurge(filter);
+        long[] scheduled = scheduledOn(filter);
         long purged = store.purge(filter, belowSequence, keep);
+        dropSchedules(scheduled, 0, belowSequence == 0 ? Long.MAX_VALUE : belowSequence - 1);
         long last = store.state().lastSequence();
         boolean skips = filter.isAll() && keep == 0 && belowSequence > last + 1 && belowSequence <= LAST_SKIP;
         if (skips) {
@@ -147,6 +162,7 @@ final class StreamMessages {
     /** Removes every message, before a roll-up message is stored: emptying a store costs its segments, not its messages. */
     void rollUpAll() {
         searches.finishAll();
+        schedules.clear();
         if (store.purge(SubjectFilter.ALL, 0, 0) > 0) {
             events.purged();
         }
@@ -155,7 +171,9 @@ final class StreamMessages {
     /** Removes the matches in a range, both ends included; answers how many. */
     long purgeRange(SubjectFilter filter, long from, long to) {
         searches.beforePurge(filter);
+        long[] scheduled = scheduledOn(filter);
         long purged = store.purgeRange(filter, from, to);
+        dropSchedules(scheduled, from, to);
         if (purged > 0) {
             events.purged();
         }
@@ -178,6 +196,34 @@ final class StreamMessages {
             store.remove(held.firstSequence(), false);
             events.removed(held.firstSequence(), subject);
         }
+    }
+
+    /** The sequences that may be schedules on a filter's subjects; null when it has wildcards. */
+    private long[] scheduledOn(SubjectFilter filter) {
+        return schedules.isEmpty() || !filter.isLiteral()
+                ? null
+                : filter.patterns().stream().mapToLong(this::lastOn).toArray();
+    }
+
+    /** Drops the schedules that a purge removed: among the candidates, or without any in a range. */
+    private void dropSchedules(long[] candidates, long from, long to) {
+        if (schedules.isEmpty()) {
+            return;
+        }
+        LongPredicate held = sequence -> store.storedSize(sequence) > 0;
+        if (store.bytes() == 0) {
+            schedules.clear();
+        } else if (candidates == null) {
+            schedules.removeGone(from, to, held);
+        } else {
+            Arrays.stream(candidates).filter(held.negate()).forEach(schedules::remove);
+        }
+    }
+
+    /** The last sequence on a literal subject; 0 when there is none. */
+    long lastOn(String subject) {
+        SubjectState held = store.subject(subject);
+        return held == null ? 0 : held.lastSequence();
     }
 
     /** Notes that something which belongs into the next checkpoint has changed. */
@@ -240,5 +286,25 @@ final class StreamMessages {
 
     LostSequences lost() {
         return lost;
+    }
+
+    FeatureState features() {
+        return features;
+    }
+
+    /** The mirror or the sources, by key. */
+    Map<String, Source> sources() {
+        return sources;
+    }
+
+    /** For how long message ids are kept. */
+    long idWindow() {
+        return config.mirror() != null && config.duplicateWindow() == 0
+                ? MIRROR_ID_WINDOW_NANOS
+                : config.duplicateWindow();
+    }
+
+    boolean replicated() {
+        return replicated;
     }
 }

@@ -17,12 +17,15 @@ public final class GroupStreams {
     private final Function<String, AccountStreams> accounts;
     private final ConsumerGroup consumers;
     private final WriteAdmission admission;
+    private final List<StreamFeature.Kind> features;
     private final Long2ObjectHashMap<StreamLeader> led = new Long2ObjectHashMap<>();
 
     /** In a cluster, every stream held here, by id. */
     private final Long2ObjectHashMap<StreamReplica> held = new Long2ObjectHashMap<>();
 
-    public GroupStreams(GroupApplier group, Function<String, AccountStreams> accounts) {
+    public GroupStreams(
+            GroupApplier group, Function<String, AccountStreams> accounts, List<StreamFeature.Kind> features) {
+        this.features = features;
         this.group = group;
         this.accounts = accounts;
         this.consumers = new ConsumerGroup(group);
@@ -36,7 +39,13 @@ public final class GroupStreams {
         }
         AccountStreams account = accounts.apply(stream.account());
         StreamLeader leader = new StreamLeader(
-                consumers, admission, account.context(), account.requests(), stream, new StreamLeader.Listener() {
+                consumers,
+                admission,
+                account.context(),
+                account.requests(),
+                stream,
+                features,
+                new StreamLeader.Listener() {
                     @Override
                     public void reconfigured(StreamLeader changed) {
                         account.publish(changed);

@@ -46,6 +46,11 @@ final class Ingest {
         return true;
     }
 
+    /** Takes a record of the leader into account, which bounds its own. */
+    void force(int size) {
+        add(1, size);
+    }
+
     /** Pauses the publisher of this message if the stream or the account has enough to do. */
     void slowDown(InboundMessage message) {
         PublishWindow full = window.isFull() ? window : account.shared().window();

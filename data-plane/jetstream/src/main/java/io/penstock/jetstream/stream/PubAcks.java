@@ -45,10 +45,19 @@ public final class PubAcks {
 
     /** A batch has ended; {@code sequence} is that of its last message. */
     byte[] committed(long sequence, boolean duplicate, String id, long count) {
-        byte[] open = accepted(sequence, duplicate);
-        byte[] tail = (",\"batch\":" + new String(JetStreamJson.write(id), StandardCharsets.UTF_8) + ",\"count\":"
-                        + count + "}")
-                .getBytes(StandardCharsets.UTF_8);
+        return withTail(
+                accepted(sequence, duplicate),
+                ",\"batch\":" + new String(JetStreamJson.write(id), StandardCharsets.UTF_8) + ",\"count\":" + count
+                        + "}");
+    }
+
+    /** A counter has a new total. */
+    byte[] counted(long sequence, String total) {
+        return withTail(accepted(sequence, false), ",\"val\":\"" + total + "\"}");
+    }
+
+    private static byte[] withTail(byte[] open, String fields) {
+        byte[] tail = fields.getBytes(StandardCharsets.UTF_8);
         byte[] out = Arrays.copyOf(open, open.length - END.length + tail.length);
         System.arraycopy(tail, 0, out, open.length - END.length, tail.length);
         return out;

@@ -16,9 +16,7 @@ import java.util.function.Consumer;
  * A message on its way into a stream: the record of the log, made once on the publisher's event loop, and whom to
  * answer.
  */
-public final class PublishCommand implements Incoming {
-    /** Bytes a store counts for a message beside its subject, headers and payload, at most. */
-    private static final int STORING_OVERHEAD = 34;
+public final class PublishCommand implements Incoming, StreamQuota.Claim {
 
     private final StreamWriter stream;
 
@@ -117,10 +115,12 @@ public final class PublishCommand implements Incoming {
         early = true;
     }
 
+    @Override
     public StreamQuota.Verdict verdict() {
         return verdict;
     }
 
+    @Override
     public void verdict(StreamQuota.Verdict decided) {
         verdict = decided;
     }
@@ -172,8 +172,9 @@ public final class PublishCommand implements Incoming {
     }
 
     /** What the message counts for while it waits, at least what it will count for once stored. */
+    @Override
     public int cost() {
-        return record.length + STORING_OVERHEAD;
+        return record.length + StreamWriter.STORING_OVERHEAD;
     }
 
     long arrival() {

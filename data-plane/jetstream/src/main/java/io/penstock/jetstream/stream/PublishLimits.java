@@ -11,6 +11,7 @@ import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.function.BooleanSupplier;
 
 /** Holds a publish against the limits of its account and of the node. Called on the leader's loop, before the log. */
 final class PublishLimits {
@@ -18,13 +19,18 @@ final class PublishLimits {
 
     /** Why there is no room for a message that is on its way; null when there is. */
     static ApiError check(StreamWriter writer, PublishCommand command, int size) {
+        return check(writer, command.verdict(), size, () -> DeleteMarkers.isMarker(writer.machine(), command));
+    }
+
+    /** @param deletes whether it only marks a key or an object as deleted */
+    static ApiError check(StreamWriter writer, StreamQuota.Verdict verdict, int size, BooleanSupplier deletes) {
         AccountContext account = writer.account();
         StreamMachine stream = writer.machine();
         Restriction restriction = account.restriction();
-        if (restriction.blocksGrowth() && !DeleteMarkers.isMarker(stream, command)) {
+        if (restriction.blocksGrowth() && !deletes.getAsBoolean()) {
             return Restrictions.error(restriction);
         }
-        if (command.verdict() == StreamQuota.Verdict.REFUSED) {
+        if (verdict == StreamQuota.Verdict.REFUSED) {
             return JsError.ACCOUNT_RESOURCES_EXCEEDED.of();
         }
         StreamConfig config = stream.config();
@@ -33,7 +39,7 @@ final class PublishLimits {
             // The stream's tier was taken away, and with it its part of the pool.
             return JsError.NO_LIMITS.of();
         }
-        boolean granted = command.verdict() == StreamQuota.Verdict.GRANTED;
+        boolean granted = verdict == StreamQuota.Verdict.GRANTED;
         if (limits != null && !granted && exceedsAccount(account, config, limits)) {
             return JsError.ACCOUNT_RESOURCES_EXCEEDED.of();
         }
@@ -43,7 +49,7 @@ final class PublishLimits {
         // The message itself is charged already, as one that waits.
         account.loopContext().settle();
         ApiError noMemory = account.memoryRefusal(0);
-        return noMemory == null || DeleteMarkers.isMarker(stream, command) ? null : noMemory;
+        return noMemory == null || deletes.getAsBoolean() ? null : noMemory;
     }
 
     private static boolean exceedsAccount(AccountContext account, StreamConfig config, JetStreamLimits limits) {

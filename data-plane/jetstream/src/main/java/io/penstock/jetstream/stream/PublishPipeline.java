@@ -3,7 +3,17 @@ package io.penstock.jetstream.stream;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.Interest;
+import io.penstock.jetstream.config.TimeZones;
+import io.penstock.jetstream.group.Waiter;
+import io.penstock.jetstream.state.ApplyResult;
+import io.penstock.jetstream.state.PublishResult;
+import io.penstock.jetstream.state.RecordType;
+import io.penstock.jetstream.state.consumer.Ticket;
+import io.penstock.jetstream.state.header.HeaderEdits;
+import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.state.schedule.Schedule;
 import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
 import java.util.function.Consumer;
 
@@ -45,6 +55,8 @@ final class PublishPipeline {
         } else if (message.reply() != null) {
             String reply = message.reply();
             loop.execute(() -> writer.replies().overloaded(reply));
+        } else {
+            writer.replies().refusedUnheard();
         }
     }
 
@@ -60,6 +72,9 @@ final class PublishPipeline {
         if (!quota.passes(command)) {
             return;
         }
+        if (command.headersLength() > 0 && writer.machine().config().allowMsgSchedules()) {
+            maskUnknownZone(command);
+        }
         if (ownership.moving()) {
             ownership.park(command);
         } else if (command.batch() != null) {
@@ -69,6 +84,47 @@ final class PublishPipeline {
         } else {
             publishAlone(command);
         }
+    }
+
+    /**
+     * Replicas may know different time zones, so applying checks only the form of the name. A name that this node does not
+     * know is overwritten with one that fails that check.
+     */
+    private static void maskUnknownZone(PublishCommand command) {
+        String zone = Headers.value(command.record(), command.headersOffset(), command.payloadOffset(), Schedule.ZONE);
+        if (zone != null && TimeZones.find(zone) == null) {
+            HeaderEdits.fillValue(
+                    command.record(), command.headersOffset(), command.payloadOffset(), Schedule.ZONE, '?');
+        }
+    }
+
+    /** See {@link StreamLeader#write}. */
+    void write(byte[] record, int cost, Waiter waiter) {
+        writer.ingest().force(cost);
+        new OwnWrite(writer, quota, record, cost, waiter).run();
+    }
+
+    /** See {@link StreamLeader#storeOnce}. */
+    void storeOnce(Ticket ticket, String subject, byte[] headers, byte[] payload, Consumer<ApiError> done) {
+        ByteWriter out = new ByteWriter(64 + subject.length() + headers.length + payload.length);
+        ticket.write(out.u8(RecordType.PUBLISH_ONCE.code()).varint(writer.id()));
+        byte[] record = out.latin(subject)
+                .block(headers)
+                .raw(payload, 0, payload.length)
+                .toBytes();
+        write(record, record.length + StreamWriter.STORING_OVERHEAD, result -> {
+            if (result instanceof PublishResult published) {
+                ApiError error = published.error;
+                writer.replies().republish(headers, payload, published);
+                done.accept(error);
+            } else if (result instanceof ApplyResult.Refused refused && refused != ApplyResult.GONE) {
+                done.accept(refused.error());
+            }
+        });
+    }
+
+    long refusedWithoutReply() {
+        return writer.replies().refusedWithoutReply();
     }
 
     private void publishAlone(PublishCommand command) {

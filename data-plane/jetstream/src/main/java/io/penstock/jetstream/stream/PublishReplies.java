@@ -11,6 +11,7 @@ import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Tells a stream's publishers what became of their messages, and republishes those that were stored. Owned by the loop. */
 final class PublishReplies {
@@ -27,6 +28,9 @@ final class PublishReplies {
     private int answered;
 
     private long oldestArrival;
+
+    /** Any thread. */
+    private final AtomicLong refusedWithoutReply = new AtomicLong();
 
     PublishReplies(AccountContext account, StreamMachine machine, String domain) {
         this.account = account;
@@ -54,7 +58,12 @@ final class PublishReplies {
         if (result.error != null) {
             refuse(command.reply(), result.error);
         } else if (wanted(command.reply())) {
-            send(command.reply(), Headers.NONE, pubAcks.accepted(result.sequence, result.duplicate));
+            send(
+                    command.reply(),
+                    Headers.NONE,
+                    result.total == null
+                            ? pubAcks.accepted(result.sequence, result.duplicate)
+                            : pubAcks.counted(result.sequence, result.total));
         }
         republish(command, result);
     }
@@ -80,6 +89,19 @@ final class PublishReplies {
         }
     }
 
+    /** For a message that the stream copied or made itself. */
+    void republish(PublishResult result) {
+        if (result.stored && result.payload != null) {
+            republisher.republish(result.headers, result.payload, result);
+        }
+    }
+
+    void republish(byte[] headers, byte[] payload, PublishResult result) {
+        if (result.stored) {
+            republisher.republish(headers, payload, result);
+        }
+    }
+
     /** An atomic batch was applied. */
     void committed(BatchCommit batch, BatchResult result) {
         timed(batch.arrival(), 1);
@@ -96,13 +118,26 @@ final class PublishReplies {
     void refuse(String reply, ApiError error) {
         if (wanted(reply)) {
             send(reply, Headers.NONE, pubAcks.refused(error));
+        } else {
+            refusedUnheard();
         }
     }
 
     void overloaded(String reply) {
         if (wanted(reply)) {
             send(reply, TOO_MANY, pubAcks.refused(JsError.STREAM_TOO_MANY_REQUESTS.of()));
+        } else {
+            refusedUnheard();
         }
+    }
+
+    /** Counts a refusal that its publisher does not hear of. Any thread. */
+    void refusedUnheard() {
+        refusedWithoutReply.incrementAndGet();
+    }
+
+    long refusedWithoutReply() {
+        return refusedWithoutReply.get();
     }
 
     void notTaken(String reply) {

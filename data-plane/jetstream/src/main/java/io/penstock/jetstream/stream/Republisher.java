@@ -64,7 +64,10 @@ final class Republisher {
         }
     }
 
-    private void republish(byte[] headers, byte[] payload, PublishResult result) {
+    /** Takes headers and payload from {@code result} instead, if the stream changed them. */
+    void republish(byte[] givenHeaders, byte[] givenPayload, PublishResult result) {
+        byte[] headers = result.payload == null ? givenHeaders : result.headers;
+        byte[] payload = result.payload == null ? givenPayload : result.payload;
         if (transform == null) {
             return;
         }

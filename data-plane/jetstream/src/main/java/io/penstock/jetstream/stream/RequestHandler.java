@@ -7,6 +7,9 @@ public interface RequestHandler {
     /** A request of the API. */
     void request(InboundMessage message);
 
+    /** Takes the request as if it had come on another subject. */
+    void request(InboundMessage message, String subject);
+
     /** An answer to a push consumer's flow control. */
     void flowControl(InboundMessage message);
 }

@@ -2,6 +2,7 @@ package io.penstock.jetstream.stream;
 
 import io.penstock.consensus.RaftGroup;
 import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.consumer.ConsumerGroup;
 import io.penstock.jetstream.consumer.ConsumerLeader;
 import io.penstock.jetstream.consumer.LedConsumers;
@@ -15,13 +16,17 @@ import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamEvents;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.consumer.Ticket;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerConfig;
+import io.penstock.protocol.jetstream.NatsHash;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 
 /**
  * One stream on its leader. It starts and stops the stream's parts (publish pipeline, consumers, expiry) and hands them
@@ -42,7 +47,11 @@ public final class StreamLeader implements StreamEvents {
     private final DeferredCleanup cleanup;
     private final ExpiryTimer expiry;
     private final List<LeaderTask> tasks = new ArrayList<>(0);
+    private final LedFeatures features;
+    private final RequestHandler requests;
     private final long since;
+    private final long countedSince;
+    private long discarded;
 
     /** Whether the parts run. This follows the account's right to JetStream, whatever the {@link Ownership}. */
     private boolean serving;
@@ -61,6 +70,7 @@ public final class StreamLeader implements StreamEvents {
             AccountContext account,
             RequestHandler requests,
             StreamMachine machine,
+            List<StreamFeature.Kind> kinds,
             Listener listener) {
         this.consumerGroup = consumerGroup;
         this.listener = listener;
@@ -68,6 +78,9 @@ public final class StreamLeader implements StreamEvents {
         this.account = account;
         this.machine = machine;
         this.since = group.loop().steady();
+        this.countedSince = group.loop().now();
+        this.requests = requests;
+        this.features = new LedFeatures(kinds, kind -> kind.create().apply(this));
         this.usage = new StreamUsage(account, machine);
         this.ownership = new Ownership(machine.phase());
         this.publishes =
@@ -81,6 +94,11 @@ public final class StreamLeader implements StreamEvents {
         changed();
     }
 
+    /** The leader of a stream, or null when this node does not lead it. */
+    public static StreamLeader of(StreamMachine machine) {
+        return machine.listener() instanceof StreamLeader leader ? leader : null;
+    }
+
     private void changed() {
         group.streams().storedBytes().changed(machine);
         usage.changed();
@@ -89,6 +107,26 @@ public final class StreamLeader implements StreamEvents {
     /** Runs this when what was published to the stream so far has its outcome. */
     public void afterPending(Runnable action) {
         publishes.afterPending(action);
+    }
+
+    /**
+     * Puts a whole record with messages that the leader made into the stream, under the limits of a publish. The waiter may
+     * be called before this returns.
+     *
+     * @param cost the most that the messages count for once stored; 0 when the record stores none
+     */
+    public void write(byte[] record, int cost, Waiter waiter) {
+        publishes.write(record, cost, waiter);
+    }
+
+    /**
+     * Stores a message unless its ticket was stored before. Calls keep their order.
+     *
+     * @param done gets null once the message is stored and synced, or why it was refused. It is not called when the outcome
+     *     is unknown or the stream has moved, and may be called before this returns
+     */
+    public void storeOnce(Ticket ticket, String subject, byte[] headers, byte[] payload, Consumer<ApiError> done) {
+        publishes.storeOnce(ticket, subject, headers, payload, done);
     }
 
     /** Runs a request once this node holds the lease, or once another node leads. */
@@ -122,6 +160,18 @@ public final class StreamLeader implements StreamEvents {
         consumers.start();
         cleanup.start();
         expiry.start();
+        startFeatures();
+    }
+
+    private void startFeatures() {
+        if (serving && ownership.state() == Ownership.State.OWNED) {
+            features.start(machine.config());
+        }
+    }
+
+    /** The stream's feature of this type, or null. */
+    public <T extends StreamFeature> T feature(Class<T> type) {
+        return features.get(type);
     }
 
     /** Starts a task. It is paused when the stream leaves this leader, and stopped when JetStream ends for the account. */
@@ -150,6 +200,8 @@ public final class StreamLeader implements StreamEvents {
 
     public void resync() {
         consumers.resync();
+        features.stop();
+        startFeatures();
         cleanup.reschedule();
         expiry.expired();
     }
@@ -167,6 +219,7 @@ public final class StreamLeader implements StreamEvents {
     /** @param reason the status that waiting pulls get */
     private void stopParts(String reason) {
         serving = false;
+        features.stop();
         consumers.stop(reason);
         cleanup.stop();
         publishes.abandonBatches();
@@ -185,7 +238,18 @@ public final class StreamLeader implements StreamEvents {
         release(ownership.moving() ? "Leadership Change" : "Consumer Deleted");
         subscriptions.none();
         machine.listen(StreamEvents.NONE);
+        if (isGoneForGood()) {
+            features.deleted();
+        }
         ownership.deleted();
+    }
+
+    /** A stream also leaves its group when it moves, and while a copy replaces it. */
+    private boolean isGoneForGood() {
+        StreamAssignment assigned = group.clustered() ? group.assignments().get(account.name(), name()) : null;
+        return !ownership.moving()
+                && !group.streams().repairing(id())
+                && (assigned == null || assigned.generation() != machine.generation());
     }
 
     // --- moving ---------------------------------------------------------------------------------------------------
@@ -193,6 +257,7 @@ public final class StreamLeader implements StreamEvents {
     /** Lets the stream rest, so that the other group can take all of it; completes once that is in the log. */
     public void fence(long version, CompletableFuture<byte[]> done) {
         ownership.fence();
+        features.stop();
         consumers.logProgress();
         group.propose(
                 RecordType.FENCE,
@@ -245,6 +310,7 @@ public final class StreamLeader implements StreamEvents {
     public void phaseChanged() {
         if (machine.phase() == Phase.FENCED) {
             ownership.fence();
+            features.stop();
         } else if (ownership.moving() && ownership.state() != Ownership.State.FORWARDING) {
             List<Incoming> waiting = ownership.unfence();
             resync();
@@ -264,6 +330,7 @@ public final class StreamLeader implements StreamEvents {
     public void stored(long sequence, String subject) {
         changed();
         consumers.stored(sequence, subject);
+        features.stored(sequence, subject);
         expiry.stored();
         cleanup.stored();
     }
@@ -278,12 +345,19 @@ public final class StreamLeader implements StreamEvents {
     public void removed(long sequence, String subject) {
         changed();
         consumers.removed(sequence, subject);
+        features.removed(sequence, subject);
+    }
+
+    @Override
+    public void discarded() {
+        discarded++;
     }
 
     @Override
     public void purged() {
         changed();
         consumers.purged();
+        features.purged();
     }
 
     @Override
@@ -326,6 +400,7 @@ public final class StreamLeader implements StreamEvents {
             expiry.stop();
             expiry.start();
             cleanup.reschedule();
+            features.reconfigured(machine.config());
         }
     }
 
@@ -364,6 +439,35 @@ public final class StreamLeader implements StreamEvents {
     /** Messages that wait to be stored. */
     public long waiting() {
         return publishes.waiting();
+    }
+
+    /** Messages that limits removed under {@code discard: old}, since {@link #countedSince}. */
+    public long discardedMessages() {
+        return discarded;
+    }
+
+    /** Refused publishes whose publisher was not told, since {@link #countedSince}. */
+    public long refusedWithoutReply() {
+        return publishes.refusedWithoutReply();
+    }
+
+    /** When this node began to lead the stream, nanoseconds since the epoch. */
+    public long countedSince() {
+        return countedSince;
+    }
+
+    /** Takes API requests of the account. */
+    public RequestHandler requests() {
+        return requests;
+    }
+
+    /**
+     * The value of {@code Nats-Stream-Identity}, which tells this stream from an earlier one of its name. A stream in memory
+     * begins anew with the process, and so gets another.
+     */
+    public String identity() {
+        boolean restarted = machine.isVolatile() && group.leaderSince() > machine.created();
+        return NatsHash.identity(restarted ? group.leaderSince() : machine.created());
     }
 
     public StreamQuota quota() {

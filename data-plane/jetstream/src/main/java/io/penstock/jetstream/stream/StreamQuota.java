@@ -22,6 +22,15 @@ public final class StreamQuota {
         REFUSED
     }
 
+    /** What asks for room. It is run again once it has its verdict. */
+    interface Claim extends Runnable {
+        int cost();
+
+        Verdict verdict();
+
+        void verdict(Verdict decided);
+    }
+
     private final StreamWriter stream;
 
     /** What {@link #key} and {@link #quota} were worked out from. */
@@ -43,7 +52,7 @@ public final class StreamQuota {
     }
 
     /** Whether the message has its verdict. Otherwise it comes to the stream again with one. */
-    boolean passes(PublishCommand command) {
+    boolean passes(Claim command) {
         if (command.verdict() != Verdict.OPEN) {
             return true;
         }

@@ -13,6 +13,9 @@ import io.penstock.protocol.jetstream.ApiError;
  */
 public final class StreamWriter {
 
+    /** Bytes that a store counts for a message beside its subject, headers and payload, at most. */
+    public static final int STORING_OVERHEAD = 34;
+
     private final GroupContext group;
     private final AccountContext account;
     private final StreamMachine machine;
@@ -50,6 +53,10 @@ public final class StreamWriter {
         } else {
             admission.propose(command);
         }
+    }
+
+    boolean owned() {
+        return ownership.state() == Ownership.State.OWNED;
     }
 
     /** Takes a command that found its stream fenced or gone. */

@@ -90,7 +90,7 @@ public final class GoTime {
      *
      * @throws DateTimeException when it is no time
      */
-    static Instant parseRequested(String text) {
+    public static Instant parseRequested(String text) {
         Matcher m = RFC_3339.matcher(text);
         if (!m.matches()) {
             throw new DateTimeException(text);

@@ -246,7 +246,8 @@ public enum JsError {
     CLUSTER_RESCUE(10224, 400, "JetStream system rescue not applied: {err}"),
     CONSUMER_STREAM_IDENTITY_MISMATCH(10225, 400, "consumer's stream identity does not match: {msg}"),
     STREAM_RECONFIGURE_IN_PROGRESS(10226, 400, "stream reconfiguration already in progress"),
-    MESSAGE_SOURCE_HDR_NOT_ALLOWED(10227, 400, "message stream source header is not allowed");
+    MESSAGE_SOURCE_HDR_NOT_ALLOWED(10227, 400, "message stream source header is not allowed"),
+    SOURCE_CONSUMER_FLOW_CONTROL_STALLED(10228, 500, "stream source consumer stalled on flow control");
 
     private final int code;
     private final int httpCode;
@@ -258,7 +259,7 @@ public enum JsError {
         this.template = template;
     }
 
-    /** The number clients switch on ({@code err_code}), 10002 to 10227. */
+    /** The number clients switch on ({@code err_code}), 10002 to 10228. */
     public int code() {
         return code;
     }

@@ -3,8 +3,11 @@ package io.penstock.jetstream.api.catalog;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.account.Restrictions;
+import io.penstock.jetstream.account.StreamDirectory;
 import io.penstock.jetstream.api.request.AccountPolicy;
 import io.penstock.jetstream.api.request.RequestBodies;
+import io.penstock.jetstream.assignment.Assignments;
+import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.config.StreamConfigRules;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.HostedAccount;
@@ -32,6 +35,9 @@ public final class StreamAdmission {
         if (request.config().sealed()) {
             throw JsError.STREAM_INVALID_CONFIG.raise("stream configuration for create can not be sealed");
         }
+        if (request.config().mirrorDirect() && request.config().mirror() == null) {
+            throw JsError.STREAM_INVALID_CONFIG.raise("stream has no mirror but does have mirror direct");
+        }
         return request;
     }
 
@@ -56,8 +62,27 @@ public final class StreamAdmission {
     }
 
     private static StreamConfigRules rules(HostedAccount account, StreamConfig config, boolean pedantic) {
+        Assignments assignments = account.host().assignments();
+        String feature = StreamConfigRules.newFeature(config);
+        if (feature != null && assignments != null && !assignments.clusterUpToDate()) {
+            throw JsError.STREAM_INVALID_CONFIG.raise(
+                    feature + " not supported until every server of the cluster is upgraded");
+        }
         return new StreamConfigRules(
-                account.host().options(), limits(account, Math.max(1, config.numReplicas())), pedantic);
+                account.host().options(),
+                limits(account, Math.max(1, config.numReplicas())),
+                pedantic,
+                name -> configOf(account, name));
+    }
+
+    private static StreamConfig configOf(HostedAccount account, String name) {
+        Assignments assignments = account.host().assignments();
+        if (assignments != null) {
+            StreamAssignment assigned = assignments.get(account.name(), name);
+            return assigned == null ? null : assigned.config();
+        }
+        StreamDirectory.Entry entry = account.context().shared().directory().get(name);
+        return entry == null ? null : entry.config();
     }
 
     private static JetStreamLimits limits(HostedAccount account, int replicas) {

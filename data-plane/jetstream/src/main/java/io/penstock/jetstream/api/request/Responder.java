@@ -103,7 +103,7 @@ public final class Responder {
 
     private static byte[] answer(String type, ApiError error, ObjectNode fields) {
         ObjectNode response = JetStreamJson.object();
-        response.put("type", (type.equals(ResponseTypes.STREAM_SUBJECTS) ? OWN_PREFIX : PREFIX) + type);
+        response.put("type", (ResponseTypes.OWN.contains(type) ? OWN_PREFIX : PREFIX) + type);
         if (error != null) {
             response.set("error", JetStreamJson.tree(error));
         }

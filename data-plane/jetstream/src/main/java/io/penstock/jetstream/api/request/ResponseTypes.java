@@ -1,11 +1,18 @@
 package io.penstock.jetstream.api.request;
 
 import java.util.Locale;
+import java.util.Set;
 
 /** The types of the API's answers. Pure. */
 public final class ResponseTypes {
-    /** The answer to a request that only Penstock has. */
+
     public static final String STREAM_SUBJECTS = "stream_subjects_response";
+
+    public static final String STREAM_STATUS = "stream_status_response";
+    public static final String STREAM_SCHEDULES = "stream_schedules_response";
+
+    /** The answers to requests that only Penstock has. */
+    static final Set<String> OWN = Set.of(STREAM_SUBJECTS, STREAM_STATUS, STREAM_SCHEDULES);
 
     private ResponseTypes() {}
 
@@ -25,6 +32,8 @@ public final class ResponseTypes {
                     case "CREATE", "UPDATE", "NAMES", "LIST", "INFO", "DELETE", "PURGE", "SNAPSHOT", "RESTORE" ->
                         "stream_" + verb.toLowerCase(Locale.ROOT) + "_response";
                     case "SUBJECTS" -> STREAM_SUBJECTS;
+                    case "STATUS" -> STREAM_STATUS;
+                    case "SCHEDULES" -> STREAM_SCHEDULES;
                     case "PEER" -> peerType("stream", tokens);
                     case "LEADER" -> "stream_leader_stepdown_response";
                     case "CANCEL_MOVE" -> "stream_cancel_move_response";

@@ -9,6 +9,7 @@ import io.penstock.jetstream.assignment.Assignments;
 import io.penstock.jetstream.consumer.ConsumerLeader;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.sourcing.SourceViews;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.stream.StreamLeader;
@@ -21,14 +22,18 @@ import io.penstock.protocol.jetstream.ConsumerInfo;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.SequenceInfo;
+import io.penstock.protocol.jetstream.StreamAlternate;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.jetstream.StreamInfo;
+import io.penstock.protocol.jetstream.StreamSourceInfo;
 import io.penstock.protocol.jetstream.StreamStateInfo;
 import io.penstock.storage.StreamState;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Shows streams, consumers and accounts the way the API does. */
@@ -79,13 +84,38 @@ public final class Views {
             config = config.toBuilder().metadata(withVersion(config.metadata())).build();
         }
         String domain = group.options().domain();
+        List<StreamSourceInfo> sources = SourceViews.infos(machine);
+        boolean mirror = machine.config().mirror() != null;
         return new StreamInfo(
                 config,
                 GoTime.instant(machine.created()),
                 state(machine, subjects, deleted),
                 domain,
                 desired == null ? cluster : cluster.movingTo(desired.cluster()),
+                mirror ? sources.getFirst() : null,
+                mirror ? List.of() : sources,
+                List.of(),
                 GoTime.instant(group.loop().now()));
+    }
+
+    /** A stream as {@code STREAM.INFO} shows it: in a cluster, with its mirrors as alternates. */
+    public static StreamInfo info(
+            GroupContext group, StreamMachine machine, Map<String, Long> subjects, List<Long> deleted) {
+        StreamInfo info = stream(group, machine, true, true, subjects, deleted);
+        String name = machine.config().name();
+        Set<String> names = new LinkedHashSet<>(List.of(name));
+        if (group.clustered()) {
+            group.assignments().mirrorsOf(machine.account(), name).stream()
+                    .limit(LIST_PAGE)
+                    .forEach(names::add);
+        }
+        if (names.size() == 1) {
+            return info;
+        }
+        return info.withAlternates(names.stream()
+                .map(each ->
+                        new StreamAlternate(each, info.domain(), group.options().clusterName()))
+                .toList());
     }
 
     /** A stream as a node has it that may not lead it: as far as its log is applied there. */

@@ -1,12 +1,15 @@
 package io.penstock.jetstream.api.stream;
 
 import io.penstock.consensus.RaftGroup;
+import io.penstock.jetstream.account.StreamDirectory;
 import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.sourcing.MirrorReads;
 import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.InvalidJsonException;
@@ -32,12 +35,21 @@ public final class DirectGet {
     }
 
     public void handle(ApiCall call, String[] tokens) {
-        if (call.reply() == null || tokens.length < 5 || !tokens[3].equals("GET")) {
+        if (call.reply() == null || tokens.length < 5) {
+            return;
+        }
+        if (tokens[3].equals(MirrorReads.VERB)) {
+            answerForOrigin(call, tokens);
+            return;
+        }
+        if (!tokens[3].equals("GET")) {
             return;
         }
         GroupContext group = call.account().streams().groupOf(Subjects.toUtf8(tokens[4]));
         if (group == null) {
-            answer(call, tokens);
+            if (!passedToMirror(call, Subjects.toUtf8(tokens[4]))) {
+                answer(call, tokens);
+            }
             return;
         }
         boolean linearizable = LINEARIZABLE.equals(call.consistency());
@@ -60,6 +72,37 @@ public final class DirectGet {
                 && call.account().machine(name).phase() == Phase.SERVING;
     }
 
+    /** On a node alone, a mirror answers for an origin that is not there. In a cluster it subscribes by itself. */
+    private static boolean passedToMirror(ApiCall call, String origin) {
+        StreamDirectory directory = call.account().context().shared().directory();
+        StreamDirectory.Entry mirror = call.account().host().clustered() ? null : directory.directMirrorOf(origin);
+        if (mirror != null) {
+            String subject = MirrorReads.subject(call.subject(), mirror.config().name());
+            call.continueOn(
+                    call.account().host().hosts().byIndex(mirror.loop()),
+                    moved -> moved.account()
+                            .requests()
+                            .answer(new ApiCall(
+                                    moved.account(),
+                                    subject,
+                                    moved.reply(),
+                                    moved.headers(),
+                                    moved.body(),
+                                    moved.origin(),
+                                    moved.heard())));
+        }
+        return mirror != null;
+    }
+
+    private void answerForOrigin(ApiCall call, String[] tokens) {
+        StreamLeader mirror = call.account().stream(Subjects.toUtf8(tokens[4]));
+        if (LINEARIZABLE.equals(call.consistency()) || !MirrorReads.answers(mirror)) {
+            DirectReply.status(call, "503", "");
+        } else {
+            answer(call, tokens, mirror.machine());
+        }
+    }
+
     private void answerIf(boolean sure, ApiCall call, String[] tokens) {
         if (sure) {
             answer(call, tokens);
@@ -75,6 +118,10 @@ public final class DirectGet {
             DirectReply.status(call, "503", "Nats-Subject: " + Subjects.toUtf8(call.subject()) + "\r\n");
             return;
         }
+        answer(call, tokens, stream);
+    }
+
+    private void answer(ApiCall call, String[] tokens, StreamMachine stream) {
         if (Calls.levelTooHigh(call)) {
             DirectReply.status(call, "412 Required Api Level", "");
             return;

@@ -154,7 +154,7 @@ final class StreamDetails implements SlicedRequest.Work {
                 : Pages.page((int) Math.min(total, Integer.MAX_VALUE), offset, SUBJECTS_PAGE);
         Map<String, Long> someSubjects = subjects.isEmpty() ? null : Map.of();
         List<Long> someDeleted = deleted.isEmpty() ? null : List.of(0L);
-        return fields.setAll(JetStreamJson.tree(Views.stream(group, stream, true, true, someSubjects, someDeleted)));
+        return fields.setAll(JetStreamJson.tree(Views.info(group, stream, someSubjects, someDeleted)));
     }
 
     private byte[] encode(ObjectNode fields) {

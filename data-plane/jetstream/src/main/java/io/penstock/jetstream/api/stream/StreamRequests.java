@@ -36,7 +36,7 @@ public final class StreamRequests {
             return;
         }
         ObjectNode fields = Pages.page(0, 0, 0);
-        fields.setAll(JetStreamJson.tree(Views.stream(group, stream, true, true, null, null)));
+        fields.setAll(JetStreamJson.tree(Views.info(group, stream, null, null)));
         Responder.ok(call, "stream_info_response", fields);
     }
 }

@@ -45,7 +45,7 @@ public final class Headers {
     }
 
     /** The same for a block between {@code offset} and {@code end}. */
-    static String value(byte[] bytes, int offset, int end, String name) {
+    public static String value(byte[] bytes, int offset, int end, String name) {
         int line = find(bytes, offset, end, name);
         if (line < 0) {
             return null;

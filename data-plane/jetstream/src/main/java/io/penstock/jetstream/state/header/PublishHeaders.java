@@ -2,6 +2,7 @@ package io.penstock.jetstream.state.header;
 
 import io.penstock.protocol.jetstream.GoTime;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 
 /**
  * What the headers of a message ask of the stream that stores it. One instance is filled again and again by the loop
@@ -38,9 +39,12 @@ public final class PublishHeaders {
     public boolean hasLastSubjectSequence;
     public long ttlNanos;
 
-    // Counters and schedules are not offered. Their headers only decide which error the publisher gets.
     public String increment;
     public boolean schedule;
+
+    /** A copy of the whole block while {@link #schedule} is set, except by the legacy rules. */
+    public byte[] scheduleBlock;
+
     public String scheduler;
     public String scheduleNext;
 
@@ -62,6 +66,7 @@ public final class PublishHeaders {
         ttlNanos = 0;
         increment = null;
         schedule = false;
+        scheduleBlock = null;
         scheduler = null;
         scheduleNext = null;
         batch = false;
@@ -90,6 +95,9 @@ public final class PublishHeaders {
                 }
             }
             line = to + 2;
+        }
+        if (schedule) {
+            scheduleBlock = Arrays.copyOfRange(bytes, offset, end);
         }
         findRequestInfo(bytes, offset, end);
     }
@@ -146,7 +154,7 @@ public final class PublishHeaders {
     }
 
     /** A lifetime: a duration, whole seconds or {@code never}; at least a second, fractions of a second cut off. */
-    static long ttl(String value) {
+    public static long ttl(String value) {
         if (value.equalsIgnoreCase("never")) {
             return TTL_NEVER;
         }

@@ -1,0 +1,223 @@
+package io.penstock.jetstream.config;
+
+import io.penstock.jetstream.state.source.Source;
+import io.penstock.jetstream.state.source.SourcePositions;
+import io.penstock.protocol.InvalidTransformException;
+import io.penstock.protocol.SubjectTransform;
+import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.ExternalStream;
+import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.protocol.jetstream.StreamConsumerSource;
+import io.penstock.protocol.jetstream.StreamSource;
+import io.penstock.protocol.jetstream.SubjectTransformConfig;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiPredicate;
+import java.util.function.Function;
+
+/** What a stream's mirror or sources must obey, in the order in which nats-server checks it. */
+final class SourceRules {
+    private static final String API = "$JS.API";
+
+    /** The errors of a mirror, or those of a source. */
+    private record Errors(
+            JsError consumer, JsError twoFilters, JsError filter, JsError transform, JsError overlap, JsError size) {}
+
+    private static final Errors MIRROR = new Errors(
+            JsError.MIRROR_DURABLE_CONSUMER_CFG_INVALID,
+            JsError.MIRROR_MULTIPLE_FILTERS_NOT_ALLOWED,
+            JsError.MIRROR_INVALID_SUBJECT_FILTER,
+            JsError.MIRROR_INVALID_TRANSFORM_DESTINATION,
+            JsError.MIRROR_OVERLAPPING_SUBJECT_FILTERS,
+            JsError.MIRROR_MAX_MESSAGE_SIZE_TOO_BIG);
+    private static final Errors SOURCE = new Errors(
+            JsError.SOURCE_DURABLE_CONSUMER_CFG_INVALID,
+            JsError.SOURCE_MULTIPLE_FILTERS_NOT_ALLOWED,
+            JsError.SOURCE_INVALID_SUBJECT_FILTER,
+            JsError.SOURCE_INVALID_TRANSFORM_DESTINATION,
+            JsError.SOURCE_OVERLAPPING_SUBJECT_FILTERS,
+            JsError.SOURCE_MAX_MESSAGE_SIZE_TOO_BIG);
+
+    /** Every pair of a source's transforms is compared, and every message is held against them. */
+    static final int MAX_TRANSFORMS = 256;
+
+    private final StreamConfig config;
+    private final Function<String, StreamConfig> streams;
+    private final Set<String> originSubjects = new TreeSet<>();
+    private final List<ExternalStream> externals = new ArrayList<>();
+
+    private SourceRules(StreamConfig config, Function<String, StreamConfig> streams) {
+        this.config = config;
+        this.streams = streams;
+    }
+
+    /**
+     * The configuration with what a mirror takes over from its origin.
+     *
+     * @param streams the account's stream of a name, or null
+     */
+    static StreamConfig check(StreamConfig config, Function<String, StreamConfig> streams, boolean pedantic) {
+        if (config.mirror() == null && config.sources().isEmpty()) {
+            return config;
+        }
+        SourceRules rules = new SourceRules(config, streams);
+        StreamConfig checked = config.mirror() == null ? rules.sources() : rules.mirror(pedantic);
+        rules.prefixes();
+        if (SourceCycles.closedBy(config, streams)) {
+            throw JsError.STREAM_INVALID_CONFIG.raise("detected cycle");
+        }
+        return checked;
+    }
+
+    private static void refuseIf(boolean broken, JsError error) {
+        if (broken) {
+            throw error.raise();
+        }
+    }
+
+    private StreamConfig mirror(boolean pedantic) {
+        StreamSource mirror = config.mirror();
+        refuseIf(config.firstSeq() > 0, JsError.MIRROR_WITH_FIRST_SEQ);
+        refuseIf(!config.subjects().isEmpty(), JsError.MIRROR_WITH_SUBJECTS);
+        refuseIf(!config.sources().isEmpty(), JsError.MIRROR_WITH_SOURCES);
+        refuseIf(config.allowMsgCounter(), JsError.MIRROR_WITH_COUNTERS);
+        refuseIf(config.allowAtomic(), JsError.MIRROR_WITH_ATOMIC_PUBLISH);
+        refuseIf(config.allowBatched(), JsError.MIRROR_WITH_BATCH_PUBLISH);
+        refuseIf(config.allowMsgSchedules(), JsError.MIRROR_WITH_MSG_SCHEDULES);
+        consumer(mirror, MIRROR);
+        refuseIf(hasTwoFilters(mirror), MIRROR.twoFilters);
+        if (config.subjectDeleteMarkerTtl() > 0) {
+            throw JsError.STREAM_INVALID_CONFIG.raise("subject delete markers forbidden on mirrors");
+        }
+        transforms(mirror, MIRROR, Subjects::overlap);
+        // The name becomes a token of the requests, so it is checked for an external origin too.
+        refuseIf(!StreamConfigRules.isName(mirror.name()), JsError.MIRROR_INVALID_STREAM_NAME);
+        StreamConfig origin = origin(mirror, MIRROR);
+        if (origin == null) {
+            return config;
+        }
+        if (pedantic && config.mirrorDirect() != origin.allowDirect()) {
+            throw JsError.PEDANTIC.raise("origin stream has direct get set, mirror has it disabled");
+        }
+        return config.toBuilder().mirrorDirect(origin.allowDirect()).build();
+    }
+
+    private StreamConfig sources() {
+        refuseIf(config.allowMsgSchedules(), JsError.SOURCE_WITH_MSG_SCHEDULES);
+        if (config.sources().size() > SourcePositions.MAX_SOURCES) {
+            throw JsError.STREAM_INVALID_CONFIG.raise(
+                    "too many sources, maximum allowed is " + SourcePositions.MAX_SOURCES);
+        }
+        Set<String> keys = new HashSet<>();
+        Set<String> consumers = new HashSet<>();
+        for (StreamSource source : config.sources()) {
+            refuseIf(!StreamConfigRules.isName(source.name()), JsError.SOURCE_INVALID_STREAM_NAME);
+            String key = Source.keyOf(source);
+            refuseIf(!keys.add(key), JsError.SOURCE_DUPLICATE_DETECTED);
+            refuseIf(hasTwoFilters(source), SOURCE.twoFilters);
+            transforms(source, SOURCE, Subjects::isSubset);
+            consumer(source, SOURCE);
+            refuseIf(
+                    source.consumer() != null && !consumers.add(key.substring(0, key.indexOf(' '))),
+                    JsError.SOURCE_DURABLE_CONSUMER_DUPLICATE_DETECTED);
+            origin(source, SOURCE);
+        }
+        return config;
+    }
+
+    private static boolean hasTwoFilters(StreamSource source) {
+        return !source.filterSubject().isEmpty() && !source.subjectTransforms().isEmpty();
+    }
+
+    private static void consumer(StreamSource source, Errors errors) {
+        StreamConsumerSource consumer = source.consumer();
+        refuseIf(
+                consumer != null
+                        && (!StreamConfigRules.isName(consumer.name())
+                                || !isLiteral(consumer.deliverSubject())
+                                || source.optStartSeq() != 0
+                                || source.optStartTime() != null
+                                || !source.filterSubject().isEmpty()),
+                errors.consumer);
+    }
+
+    private static boolean isLiteral(String subject) {
+        return Subjects.isValidLiteral(Subjects.fromUtf8(subject));
+    }
+
+    private static void transforms(StreamSource source, Errors errors, BiPredicate<String, String> collide) {
+        if (source.subjectTransforms().size() > MAX_TRANSFORMS) {
+            throw JsError.STREAM_INVALID_CONFIG.raise(
+                    "too many subject transforms, maximum allowed is " + MAX_TRANSFORMS);
+        }
+        filter(source.filterSubject(), errors);
+        List<String> filters = new ArrayList<>();
+        for (SubjectTransformConfig transform : source.subjectTransforms()) {
+            filters.add(filter(transform.src(), errors));
+            try {
+                if (!transform.dest().isEmpty()) {
+                    SubjectTransform.of(filters.getLast(), Subjects.fromUtf8(transform.dest()));
+                }
+            } catch (InvalidTransformException e) {
+                throw errors.transform.raise(e.getMessage());
+            }
+        }
+        for (int i = 0; i < filters.size(); i++) {
+            for (int k = 0; k < filters.size(); k++) {
+                refuseIf(i != k && collide.test(filters.get(i), filters.get(k)), errors.overlap);
+            }
+        }
+    }
+
+    private static String filter(String given, Errors errors) {
+        String filter = Subjects.fromUtf8(Source.orAll(given));
+        if (!Subjects.isValidPattern(filter)) {
+            throw errors.filter.raise("invalid subject " + given);
+        }
+        return filter;
+    }
+
+    /** Checks a source against its origin and answers that; null when it is external or missing. */
+    private StreamConfig origin(StreamSource source, Errors errors) {
+        if (source.external() != null) {
+            externals.add(source.external());
+            return null;
+        }
+        StreamConfig origin = streams.apply(source.name());
+        if (origin != null) {
+            originSubjects.addAll(origin.subjects());
+            refuseIf(config.maxMsgSize() > 0 && config.maxMsgSize() < origin.maxMsgSize(), errors.size);
+        }
+        return origin;
+    }
+
+    private void prefixes() {
+        for (String deliver : externals.stream()
+                .map(ExternalStream::deliver)
+                .filter(p -> !p.isEmpty())
+                .distinct()
+                .toList()) {
+            if (!isLiteral(deliver)) {
+                throw JsError.STREAM_INVALID_EXTERNAL_DELIVERY_SUBJ.raise(deliver);
+            }
+            for (String subject : originSubjects) {
+                if (Subjects.overlap(subject, deliver + "." + subject)) {
+                    throw JsError.STREAM_EXTERNAL_DEL_PREFIX_OVERLAPS.raise(deliver, subject);
+                }
+            }
+        }
+        for (ExternalStream external : externals) {
+            if (!external.api().isEmpty() && !isLiteral(external.api())) {
+                throw JsError.STREAM_INVALID_CONFIG.raise("stream external api prefix \"" + external.api()
+                        + "\" must be a valid subject without wildcards");
+            }
+            if (external.api().equals(API)) {
+                throw JsError.STREAM_EXTERNAL_API_OVERLAP.raise(API, API);
+            }
+        }
+    }
+}

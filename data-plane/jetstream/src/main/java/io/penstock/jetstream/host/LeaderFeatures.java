@@ -1,0 +1,19 @@
+package io.penstock.jetstream.host;
+
+import io.penstock.jetstream.schedule.Scheduler;
+import io.penstock.jetstream.sourcing.SourceLinks;
+import io.penstock.jetstream.stream.StreamFeature;
+import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.List;
+
+/** The features that a stream's leader may run. */
+final class LeaderFeatures {
+    static final List<StreamFeature.Kind> ALL = List.of(
+            new StreamFeature.Kind(
+                    SourceLinks.class,
+                    config -> config.mirror() != null || !config.sources().isEmpty(),
+                    SourceLinks::new),
+            new StreamFeature.Kind(Scheduler.class, StreamConfig::allowMsgSchedules, Scheduler::new));
+
+    private LeaderFeatures() {}
+}

@@ -1,0 +1,110 @@
+package io.penstock.jetstream.schedule;
+
+import io.penstock.jetstream.config.TimeZones;
+import io.penstock.jetstream.state.ScheduleRecord;
+import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.schedule.Schedule;
+import io.penstock.jetstream.state.schedule.ScheduleIndex;
+import io.penstock.jetstream.state.schedule.Timing;
+import io.penstock.storage.StorageException;
+import io.penstock.storage.StoredMessage;
+import io.penstock.storage.StreamStore;
+import io.penstock.storage.SubjectState;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Works out one record for schedules that are due: the message that each stores, and when it is due next. Owned by the loop. */
+final class Firings {
+    /** A schedule whose message cannot be read is put off by this much, so that it does not hold up the others. */
+    private static final long UNREADABLE_PAUSE_NANOS = 5 * Timing.SECOND;
+
+    private final StreamStore store;
+    private final long now;
+    private final ScheduleRecord record;
+    private final List<Runnable> reads = new ArrayList<>(0);
+    private int size;
+    private int fired;
+    private StorageException unreadable;
+
+    Firings(StreamMachine stream, long now) {
+        this.store = stream.store();
+        this.now = now;
+        this.record = new ScheduleRecord(stream.id());
+    }
+
+    /** Takes a schedule; with {@code readAhead}, one that is not in memory only adds to the {@link #reads}. */
+    void add(long sequence, long due, boolean readAhead) {
+        size++;
+        try {
+            if (readAhead && isCold(sequence)) {
+                return;
+            }
+            StoredMessage message = store.load(sequence);
+            Schedule schedule = message == null ? null : Schedule.of(message.headers());
+            ZoneId zone =
+                    schedule == null || schedule.zone() == null ? ZoneOffset.UTC : TimeZones.find(schedule.zone());
+            if (schedule == null || !schedule.isComplete()) {
+                record.plan(sequence, due, ScheduleIndex.ABSENT);
+            } else if (zone == null) {
+                record.plan(sequence, due, Timing.NEVER);
+            } else if (due == ScheduleIndex.UNPLANNED) {
+                record.plan(sequence, due, schedule.timing().after(message.timestampNanos(), zone));
+            } else {
+                fire(message, schedule, due, zone, readAhead);
+            }
+        } catch (StorageException e) {
+            unreadable = e;
+            record.plan(sequence, due, now + UNREADABLE_PAUSE_NANOS);
+        }
+    }
+
+    private boolean isCold(long sequence) {
+        Runnable read = store.prefetch(sequence);
+        return read != null && reads.add(read);
+    }
+
+    private void fire(StoredMessage message, Schedule schedule, long due, ZoneId zone, boolean readAhead) {
+        SubjectState sampled = schedule.source() == null ? null : store.subject(schedule.source());
+        if (sampled != null && readAhead && isCold(sampled.lastSequence())) {
+            return;
+        }
+        StoredMessage copied = sampled == null ? message : store.load(sampled.lastSequence());
+        long next = schedule.timing().repeats() ? schedule.timing().after(due, zone) : Timing.NEVER;
+        if (next <= now) {
+            // Firings that were missed collapse into this one.
+            next = schedule.timing().after(now, zone);
+        }
+        record.fire(
+                message,
+                due,
+                next,
+                schedule.target(),
+                schedule.firedHeaders(copied.headers(), message.subject(), next),
+                copied.payload());
+        fired++;
+    }
+
+    ScheduleRecord record() {
+        return record;
+    }
+
+    /** What has to run off the loop before the record is worked out again; empty when it is complete. */
+    List<Runnable> reads() {
+        return reads;
+    }
+
+    int size() {
+        return size;
+    }
+
+    int fired() {
+        return fired;
+    }
+
+    /** The last failure to read a message, or null. */
+    StorageException unreadable() {
+        return unreadable;
+    }
+}

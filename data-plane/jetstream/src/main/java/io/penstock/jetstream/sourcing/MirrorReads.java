@@ -1,0 +1,74 @@
+package io.penstock.jetstream.sourcing;
+
+import io.penstock.broker.internal.InternalClient.InternalHandler;
+import io.penstock.broker.internal.InternalClient.InternalSubscription;
+import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.state.source.Source;
+import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.StreamSource;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Lets a mirror with {@code mirror_direct} answer direct gets in its origin's name, in a cluster. While a stream of that name
+ * answers, the mirror does not: it is no nearer, and its answers may be older. Owned by the loop.
+ */
+public final class MirrorReads {
+    /** Stands for {@code GET} in a request that a mirror is to answer. No client can send it, because it has a space. */
+    public static final String VERB = "FOR ORIGIN";
+
+    private static final String GET = "$JS.API.DIRECT.GET.";
+    private static final String QUEUE = "_sys_";
+
+    /** A mirror that is known to miss more messages does not answer. */
+    private static final int MAX_LAG = 10;
+
+    private final StreamLeader stream;
+    private final List<InternalSubscription> subscriptions = new ArrayList<>(0);
+
+    MirrorReads(StreamLeader stream) {
+        this.stream = stream;
+    }
+
+    /** The subject under which a mirror takes a direct get that names its origin. */
+    public static String subject(String asked, String mirror) {
+        int rest = asked.indexOf('.', GET.length());
+        return "$JS.API.DIRECT." + VERB + "." + Subjects.fromUtf8(mirror) + (rest < 0 ? "" : asked.substring(rest));
+    }
+
+    /** Whether a stream, which may be null, is a mirror that may answer for its origin. */
+    public static boolean answers(StreamLeader mirror) {
+        SourceLinks links = mirror == null ? null : mirror.feature(SourceLinks.class);
+        SourceLink link = links == null ? null : links.link(Source.MIRROR_KEY);
+        return link != null
+                && mirror.machine().config().mirrorDirect()
+                && link.lag() <= MAX_LAG
+                && (link.connected() || mirror.machine().store().state().lastSequence() > 0);
+    }
+
+    /** @param link null when the stream is no mirror */
+    void update(SourceLink link) {
+        if (link == null || !stream.group().clustered() || !answers(stream) || originAnswers(link)) {
+            stop();
+        } else if (subscriptions.isEmpty()) {
+            String subject = GET + Subjects.fromUtf8(link.source().config().name());
+            String mirror = stream.name();
+            InternalHandler handler = message -> stream.requests().request(message, subject(message.subject(), mirror));
+            subscriptions.add(stream.account().client().subscribeQueue(subject, QUEUE, handler));
+            subscriptions.add(stream.account().client().subscribeQueue(subject + ".>", QUEUE, handler));
+        }
+    }
+
+    private boolean originAnswers(SourceLink link) {
+        StreamSource origin = link.source().config();
+        StreamAssignment local =
+                stream.group().assignments().get(stream.account().name(), origin.name());
+        return local != null && (origin.external() != null || !link.unreachable());
+    }
+
+    void stop() {
+        subscriptions.forEach(InternalSubscription::close);
+        subscriptions.clear();
+    }
+}

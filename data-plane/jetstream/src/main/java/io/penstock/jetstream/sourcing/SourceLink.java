@@ -1,0 +1,304 @@
+package io.penstock.jetstream.sourcing;
+
+import io.penstock.broker.internal.InternalClient.InternalSubscription;
+import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.group.Lifecycle;
+import io.penstock.jetstream.state.SourcedRecord;
+import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.state.source.Source;
+import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.jetstream.JsError;
+import java.util.Set;
+
+/**
+ * One mirror or source at work: connects to the origin, watches the connection and answers its flow control. Whatever goes
+ * wrong, it stores what it has and connects again from the stream's position. Owned by the loop.
+ */
+final class SourceLink {
+    /** Ticks without a message or heartbeat that end a session. The origin sends a heartbeat every four. */
+    private static final int SILENT_TICKS = 6;
+
+    private static final int MAX_SILENT_TICKS = 48;
+
+    /** A session of this many ticks shows that the link is not slow. */
+    private static final int PROVEN_TICKS = 240;
+
+    /** Ticks until the next attempt: after an error, and when only a person can help. */
+    private static final int RETRY_TICKS = 4;
+
+    private static final int SLOW_RETRY_TICKS = 20;
+
+    /** So many answers to one request of flow control show that they do not arrive. */
+    private static final int MAX_FLOW_ANSWERS = 5;
+
+    private static final int LINK_BYTES = 2_000;
+
+    private enum State implements Lifecycle.State<State> {
+        WAITING,
+        CONNECTING,
+        COPYING,
+        CLOSED;
+
+        @Override
+        public Set<State> successors() {
+            return switch (this) {
+                case WAITING -> Set.of(CONNECTING, CLOSED);
+                case CONNECTING -> Set.of(WAITING, COPYING, CLOSED);
+                case COPYING -> Set.of(WAITING, CLOSED);
+                case CLOSED -> Set.of();
+            };
+        }
+    }
+
+    private final Lifecycle<State> life = new Lifecycle<>(State.WAITING);
+    private final StreamLeader stream;
+    private final GroupLoop loop;
+    private final Source source;
+    private final ConsumerRequest requests;
+    private final Holdings holdings;
+    private final Handshake handshake;
+    private final ChunkWriter writer;
+
+    /** Both are null unless it is copying. */
+    private Session session;
+
+    private InternalSubscription subscription;
+    private Stall originStall;
+    private int pauseTicks;
+    private int silentTicks;
+    private int silenceLimit = SILENT_TICKS;
+    private int heardTicks;
+    private String flowReply = "";
+    private int flowAnswers;
+
+    /** The messages that the origin had left when the last session ended. */
+    private long lastLag;
+
+    /** By the steady clock; {@link Long#MIN_VALUE} for never. */
+    private long heardAt = Long.MIN_VALUE;
+
+    /** When the copy was last known to be complete, nanoseconds since the epoch. */
+    private long completeAt;
+
+    SourceLink(StreamLeader stream, Source source, ConsumerRequest requests, Holdings holdings, WriteWindow window) {
+        this.stream = stream;
+        this.loop = stream.group().loop();
+        this.source = source;
+        this.requests = requests;
+        this.holdings = holdings;
+        this.handshake = new Handshake(stream, source, requests, new Connecting());
+        this.writer = new ChunkWriter(stream, source, holdings, window, new Writing());
+        stream.account().shared().memory().charge(LINK_BYTES);
+    }
+
+    /** Lets time pass; answers whether the link wants to {@link #connect}. */
+    boolean tick() {
+        writer.tick();
+        switch (life.state()) {
+            case CONNECTING -> handshake.tick();
+            case COPYING -> watch();
+            case WAITING -> pauseTicks = Math.max(0, pauseTicks - 1);
+            case CLOSED -> {}
+        }
+        return wantsToConnect();
+    }
+
+    boolean wantsToConnect() {
+        return life.is(State.WAITING) && pauseTicks == 0 && writer.idle() && holdings.hasRoom();
+    }
+
+    void connect() {
+        life.transitionTo(State.CONNECTING);
+        handshake.begin();
+    }
+
+    private void watch() {
+        if (!listen() && ++silentTicks >= silenceLimit) {
+            if (heardTicks == 0) {
+                // On a slow link the first message may take longer, and each new session would begin with it again.
+                silenceLimit = Math.min(MAX_SILENT_TICKS, silenceLimit * 2);
+                originStall = new Stall(
+                        Stall.Reason.ORIGIN_UNREACHABLE, requests.failure("nothing arrives on the deliver subject"));
+            }
+            disconnect();
+            return;
+        }
+        if (heardTicks > 0 && ++heardTicks >= PROVEN_TICKS) {
+            heardTicks = 1;
+            silenceLimit = SILENT_TICKS;
+        }
+        if (silentTicks == 0) {
+            noteIfComplete();
+        }
+    }
+
+    /** Answers whether the origin was heard since the last call. */
+    private boolean listen() {
+        if (session == null || !session.takeHeard()) {
+            return false;
+        }
+        heardAt = loop.steady();
+        silentTicks = 0;
+        heardTicks = Math.max(1, heardTicks);
+        if (flowAnswers < MAX_FLOW_ANSWERS || !session.awaitsFlow()) {
+            originStall = null;
+        }
+        return true;
+    }
+
+    private void noteIfComplete() {
+        if (session != null && lag() == 0) {
+            completeAt = loop.now();
+            writer.nothingLeft();
+        }
+    }
+
+    private void work() {
+        if (life.is(State.CLOSED)) {
+            return;
+        }
+        if (session != null && session.ended()) {
+            disconnect();
+        }
+        writer.pump();
+        Session.FlowRequest request =
+                session == null ? null : session.takeFlow(SourcedRecord.position(stream.machine(), source.key()));
+        if (request != null && requests.isFlowReply(request.reply())) {
+            answer(request);
+        }
+    }
+
+    /** The position has come from applied records, so all that the answer acknowledges is committed and synced. */
+    private void answer(Session.FlowRequest request) {
+        flowAnswers = request.reply().equals(flowReply) ? flowAnswers + 1 : 1;
+        flowReply = request.reply();
+        String lines = "Nats-Last-Consumer: " + request.consumerSequence() + "\r\nNats-Last-Stream: "
+                + request.streamSequence() + "\r\n";
+        stream.account().send(request.reply(), null, Headers.of(lines), Headers.NONE);
+        if (flowAnswers >= MAX_FLOW_ANSWERS) {
+            originStall =
+                    new Stall(Stall.Reason.FLOW_CONTROL_UNANSWERED, JsError.SOURCE_CONSUMER_FLOW_CONTROL_STALLED.of());
+        }
+    }
+
+    /** Ends the session, and keeps what it has received. */
+    private void disconnect() {
+        listen();
+        subscription.close();
+        session.end();
+        for (Chunk chunk = session.take(true); chunk != null; chunk = session.take(true)) {
+            writer.add(chunk);
+        }
+        lastLag = session.lag();
+        subscription = null;
+        session = null;
+        life.transitionTo(State.WAITING);
+        loop.execute(this::work);
+    }
+
+    void roomMade() {
+        writer.roomMade();
+    }
+
+    void close() {
+        if (session != null) {
+            disconnect();
+        }
+        life.transitionTo(State.CLOSED);
+        handshake.stop();
+        writer.discard();
+        stream.account().shared().memory().charge(-LINK_BYTES);
+    }
+
+    Source source() {
+        return source;
+    }
+
+    ConsumerRequest requests() {
+        return requests;
+    }
+
+    /** Whether it hears the origin. */
+    boolean connected() {
+        return session != null;
+    }
+
+    /** Whether the last request to the origin went unanswered. */
+    boolean unreachable() {
+        return session == null && originStall != null && originStall.reason() == Stall.Reason.ORIGIN_UNREACHABLE;
+    }
+
+    long lag() {
+        return (session == null ? lastLag : session.lag()) + writer.messages();
+    }
+
+    Progress progress() {
+        listen();
+        Stall stall = writer.stall() != null ? writer.stall() : originStall;
+        return new Progress(
+                connected(), lag(), completeAt, heardAt == Long.MIN_VALUE ? -1 : loop.steady() - heardAt, stall);
+    }
+
+    /**
+     * @param completeAt when the copy was last known to be complete; 0 when this leader has not seen that
+     * @param silentNanos since the origin was last heard; -1 for never
+     * @param stall null while it advances
+     */
+    record Progress(boolean connected, long lag, long completeAt, long silentNanos, Stall stall) {}
+
+    private final class Connecting implements Handshake.Listener {
+        @Override
+        public void connected(ConsumerRequest.Created consumer) {
+            life.transitionTo(State.COPYING);
+            long position = SourcedRecord.position(stream.machine(), source.key());
+            writer.identity(consumer.identity());
+            if (source.isMirror() && consumer.streamSequence() > position) {
+                writer.add(Chunk.gap(position, consumer.streamSequence()));
+                position = consumer.streamSequence();
+            }
+            Runnable work = SourceLink.this::work;
+            session = new Session(consumer, position, holdings, () -> loop.execute(work));
+            if (silenceLimit == SILENT_TICKS || heardTicks > 0) {
+                originStall = null;
+            }
+            heardAt = loop.steady();
+            silentTicks = 0;
+            heardTicks = 0;
+            flowAnswers = 0;
+            subscription = stream.account().client().subscribe(consumer.deliverSubject(), session);
+            noteIfComplete();
+            work();
+        }
+
+        @Override
+        public void failed(Stall why, boolean waited) {
+            life.transitionTo(State.WAITING);
+            originStall = why;
+            pauseTicks = waited ? 0 : why.reason() == Stall.Reason.ORIGIN_RECREATED ? SLOW_RETRY_TICKS : RETRY_TICKS;
+        }
+    }
+
+    private final class Writing implements ChunkWriter.Listener {
+        @Override
+        public Chunk next(boolean partial) {
+            return session == null ? null : session.take(partial);
+        }
+
+        @Override
+        public void progressed() {
+            work();
+        }
+
+        @Override
+        public void failed() {
+            long dropped = lag();
+            if (session != null) {
+                disconnect();
+            }
+            writer.discard();
+            boolean refused = writer.stall() != null && writer.stall().reason() == Stall.Reason.MESSAGE_REFUSED;
+            lastLag = Math.max(dropped, refused ? 1 : 0);
+            pauseTicks = refused ? RETRY_TICKS : 0;
+        }
+    }
+}

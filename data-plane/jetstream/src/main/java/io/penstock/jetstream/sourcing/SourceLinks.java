@@ -1,0 +1,162 @@
+package io.penstock.jetstream.sourcing;
+
+import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.state.source.Source;
+import io.penstock.jetstream.stream.StreamFeature;
+import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.jetstream.DiscardPolicy;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** The mirror or the sources of one stream on its leader. They share one timer and the bounds on what they hold. Owned by the loop. */
+public final class SourceLinks implements StreamFeature {
+    static final long TICK_NANOS = 250_000_000L;
+
+    /** So many links ask their origin in one tick, which keeps the turn short and the API's queue from overflowing. */
+    private static final int CONNECTS_PER_TICK = 250;
+
+    private final StreamLeader stream;
+    private final Holdings holdings;
+    private final WriteWindow window = new WriteWindow();
+    private final MirrorReads reads;
+    private final Map<String, SourceLink> links = new LinkedHashMap<>();
+
+    /** The links that wait for their turn to connect. */
+    private final Set<SourceLink> connecting = new LinkedHashSet<>();
+
+    /** The subjects that delete the consumers of the present configuration. */
+    private Set<String> deletions = Set.of();
+
+    private GroupLoop.Timer timer;
+
+    /** Whether the links have yet to hear that messages were removed. */
+    private boolean roomMade;
+
+    public SourceLinks(StreamLeader stream) {
+        this.stream = stream;
+        this.holdings = new Holdings(stream.account());
+        this.reads = new MirrorReads(stream);
+    }
+
+    @Override
+    public void start() {
+        reconfigured();
+    }
+
+    @Override
+    public void stop() {
+        links.values().forEach(SourceLink::close);
+        links.clear();
+        connecting.clear();
+        reads.stop();
+        if (timer != null) {
+            timer.cancel();
+            timer = null;
+        }
+    }
+
+    @Override
+    public void reconfigured() {
+        Map<String, Source> sources = stream.machine().sources();
+        Map<String, Integer> byName = new HashMap<>();
+        sources.values().forEach(source -> byName.merge(source.config().name(), 1, Integer::sum));
+        ConsumerRequest.Target target = new ConsumerRequest.Target(
+                stream.name(), stream.account().name(), stream.group().options().domain());
+        boolean copies = Stall.ofConfig(stream.machine().config()) == null;
+        Map<String, SourceLink> before = new LinkedHashMap<>(links);
+        Set<String> obsolete = new TreeSet<>(deletions);
+        deletions = new TreeSet<>();
+        links.clear();
+        for (Source source : sources.values()) {
+            ConsumerRequest requests = new ConsumerRequest(
+                    source, target, byName.get(source.config().name()) > 1);
+            if (requests.deleteSubject() != null) {
+                deletions.add(requests.deleteSubject());
+            }
+            SourceLink link = before.get(source.key());
+            boolean same = link != null
+                    && link.source().config().equals(source.config())
+                    && Objects.equals(link.requests().deleteSubject(), requests.deleteSubject());
+            if (copies) {
+                links.put(
+                        source.key(),
+                        same
+                                ? before.remove(source.key())
+                                : new SourceLink(stream, source, requests, holdings, window));
+            }
+        }
+        before.values().forEach(SourceLink::close);
+        // New consumers come first, so that an interest stream keeps its messages for them.
+        links.values().stream().filter(SourceLink::wantsToConnect).forEach(connecting::add);
+        connect();
+        obsolete.removeAll(deletions);
+        obsolete.forEach(this::deleteConsumer);
+        purged();
+        if (links.isEmpty()) {
+            stop();
+        } else if (timer == null) {
+            timer = stream.group().loop().schedule(TICK_NANOS, this::tick);
+        }
+    }
+
+    private void tick() {
+        timer = stream.group().loop().schedule(TICK_NANOS, this::tick);
+        for (SourceLink link : links.values()) {
+            if (link.tick()) {
+                connecting.add(link);
+            }
+        }
+        connect();
+        reads.update(links.get(Source.MIRROR_KEY));
+    }
+
+    private void connect() {
+        // Without the lease another node may lead, and a request would take the consumer away from it.
+        for (int left = CONNECTS_PER_TICK;
+                left > 0 && !connecting.isEmpty() && stream.group().sure();
+                left--) {
+            SourceLink link = connecting.iterator().next();
+            connecting.remove(link);
+            if (link.wantsToConnect()) {
+                link.connect();
+            }
+        }
+    }
+
+    @Override
+    public void removed(long sequence, String subject) {
+        purged();
+    }
+
+    @Override
+    public void purged() {
+        if (!roomMade && stream.machine().config().discard() == DiscardPolicy.NEW) {
+            roomMade = true;
+            stream.group().loop().execute(() -> {
+                roomMade = false;
+                links.values().forEach(SourceLink::roomMade);
+            });
+        }
+    }
+
+    @Override
+    public void deleted() {
+        deletions.forEach(this::deleteConsumer);
+    }
+
+    /** A single attempt, as in nats-server. Only a work-queue or interest stream has a consumer of this name. */
+    private void deleteConsumer(String subject) {
+        stream.account().send(subject, "$JSC.R." + Handshake.token(stream), Headers.NONE, Headers.NONE);
+    }
+
+    /** Null while the source is not at work. */
+    SourceLink link(String key) {
+        return links.get(key);
+    }
+}

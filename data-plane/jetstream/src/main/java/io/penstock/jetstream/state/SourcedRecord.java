@@ -1,0 +1,186 @@
+package io.penstock.jetstream.state;
+
+import io.penstock.jetstream.state.header.HeaderEdits;
+import io.penstock.jetstream.state.source.Source;
+import io.penstock.jetstream.state.source.SourcePosition;
+import io.penstock.jetstream.state.source.SourcePositions;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.storage.StreamState;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.IntUnaryOperator;
+
+/**
+ * Messages from the origin of a mirror or source, as the log holds them:
+ *
+ * <pre>
+ *   SOURCED:      key | identity | after | through | (sequence | time | subject | headers | payload)*
+ *   SOURCE_RESET: key | identity | sequence | time
+ * </pre>
+ *
+ * A record covers the origin's sequences behind {@code after} up to {@code through}. It is applied only if the position
+ * has reached {@code after}, and messages up to the position are left out. So no order of lost, refused and repeated
+ * records leaves a gap or a duplicate.
+ */
+public final class SourcedRecord {
+    private static final List<String> NOT_MIRRORED = List.of("Nats-Expected-", "Nats-Batch-");
+    private static final List<String> NOT_SOURCED = List.of("Nats-Expected-", "Nats-Batch-", Source.HEADER + ":");
+
+    /**
+     * What became of a record.
+     *
+     * @param taken how many messages advanced the position
+     * @param error why the next one was refused, or null
+     * @param republished the stored messages, when the stream republishes
+     */
+    public record Result(int taken, ApiError error, List<PublishResult> republished) implements ApplyResult {}
+
+    private final StreamMachine stream;
+    private final Source source;
+    private final String identity;
+    private final MessageBytes message = new MessageBytes();
+    private final ByteWriter rewritten = new ByteWriter(256);
+    private final IntUnaryOperator random = this::random;
+    private long sequence;
+
+    private SourcedRecord(StreamMachine stream, Source source, String identity) {
+        this.stream = stream;
+        this.source = source;
+        this.identity = identity;
+    }
+
+    /** A whole record with the messages between two offsets of an array. */
+    public static byte[] of(
+            long stream, String key, String identity, long after, long through, byte[] messages, int from, int to) {
+        ByteWriter head = new ByteWriter(64)
+                .u8(RecordType.SOURCED.code())
+                .varint(stream)
+                .text(key)
+                .text(identity)
+                .varint(after)
+                .varint(through);
+        byte[] record = Arrays.copyOf(head.array(), head.length() + to - from);
+        System.arraycopy(messages, from, record, head.length(), to - from);
+        return record;
+    }
+
+    /** A whole record that sets a position. A mirror keeps its sequences, whatever it says. */
+    public static byte[] reset(long stream, String key, String identity, long sequence, long time) {
+        return new ByteWriter(64)
+                .u8(RecordType.SOURCE_RESET.code())
+                .varint(stream)
+                .text(key)
+                .text(identity)
+                .varint(sequence)
+                .varint(time)
+                .toBytes();
+    }
+
+    /** The origin's sequence up to which a stream has copied. */
+    public static long position(StreamMachine stream, String key) {
+        return key.equals(Source.MIRROR_KEY)
+                ? stream.store().state().lastSequence()
+                : stream.features().positions().of(key).sequence();
+    }
+
+    static ApplyResult applyReset(StreamMachine stream, ByteReader in) {
+        String key = in.text();
+        if (!stream.sources().containsKey(key)) {
+            return ApplyResult.Status.ABSENT;
+        }
+        SourcePositions positions = stream.features().positions();
+        positions.put(new SourcePosition(
+                key, in.text(), in.varint(), in.varint(), positions.of(key).storedAt()));
+        stream.messages().touched();
+        return ApplyResult.Status.DONE;
+    }
+
+    /** Answers {@link ApplyResult.Status#ABSENT} for a record that does not continue from the position. */
+    static ApplyResult apply(StreamMachine stream, long now, ByteReader in) {
+        String key = in.text();
+        String identity = in.text();
+        long after = in.varint();
+        long through = in.varint();
+        Source source = stream.sources().get(key);
+        String known = stream.features().positions().of(key).identity();
+        if (source == null || after > position(stream, key) || !(known.isEmpty() || known.equals(identity))) {
+            return ApplyResult.Status.ABSENT;
+        }
+        Result result = new SourcedRecord(stream, source, identity).copy(now, in);
+        StreamState state = stream.store().state();
+        if (result.error == null
+                && source.isMirror()
+                && through > state.lastSequence()
+                && !stream.config().sealed()) {
+            stream.store().skip(through, state.lastTimestampNanos());
+            stream.messages().events().skipped(through);
+        }
+        return result;
+    }
+
+    private Result copy(long now, ByteReader in) {
+        long position = position(stream, source.key());
+        List<PublishResult> republished = new ArrayList<>(0);
+        PublishResult result = new PublishResult();
+        long lastTime = 0;
+        int taken = 0;
+        while (in.hasMore()) {
+            sequence = in.varint();
+            long time = in.varint();
+            String subject = in.latin();
+            message.read(in);
+            if (sequence <= position) {
+                continue;
+            }
+            store(now, time, subject, result);
+            if (result.error != null) {
+                break;
+            }
+            position = sequence;
+            lastTime = time;
+            taken++;
+            if (result.payload != null) {
+                republished.add(result);
+                result = new PublishResult();
+            }
+        }
+        if (taken > 0) {
+            long storedAt = stream.store().state().lastSequence();
+            stream.features().positions().put(new SourcePosition(source.key(), identity, position, lastTime, storedAt));
+            stream.messages().touched();
+        }
+        return new Result(taken, result.error, republished);
+    }
+
+    private void store(long now, long time, String subject, PublishResult result) {
+        boolean mirror = source.isMirror();
+        if (!mirror || HeaderEdits.hasAny(message.array, message.headersOffset, message.headersLength, NOT_MIRRORED)) {
+            rewrite(subject);
+        }
+        stream.intake()
+                .derive(mirror ? sequence : 0, mirror ? time : now, now, source.map(subject, random), message, result);
+    }
+
+    private void rewrite(String subject) {
+        rewritten.clear();
+        int kept = HeaderEdits.copyWithout(
+                rewritten,
+                message.array,
+                message.headersOffset,
+                message.headersLength,
+                source.isMirror() ? NOT_MIRRORED : NOT_SOURCED);
+        if (!source.isMirror()) {
+            source.writeHeader(rewritten, sequence, subject, identity);
+        }
+        int headers = HeaderEdits.endLine(rewritten).length();
+        rewritten.raw(message.array, message.payloadOffset, message.payloadLength);
+        message.of(rewritten.array(), 0, source.isMirror() && kept == 0 ? 0 : headers, headers, message.payloadLength);
+    }
+
+    private int random(int bound) {
+        return MessageIntake.draw(sequence, bound);
+    }
+}

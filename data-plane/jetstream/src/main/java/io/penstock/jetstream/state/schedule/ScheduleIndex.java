@@ -1,0 +1,170 @@
+package io.penstock.jetstream.state.schedule;
+
+import io.penstock.jetstream.state.header.PublishHeaders;
+import io.penstock.jetstream.state.index.LongTable;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
+import java.util.function.LongPredicate;
+
+/** When each schedule of a stream is due, by the sequence of its message. Only the last message of a subject can be one. */
+public final class ScheduleIndex {
+    /** The time depends on the rules of a time zone, and the leader has yet to put it into the log. */
+    public static final long UNPLANNED = 0;
+
+    /** The sequence is no schedule. */
+    public static final long ABSENT = -1;
+
+    /** Visits schedules until it answers false; it must not change the index. */
+    public interface Visitor {
+        boolean visit(long sequence, long due);
+    }
+
+    private LongTable bySequence;
+
+    /** Pairs of time and sequence. */
+    private LongTable byTime;
+
+    /** The sum of the hashes of all entries. */
+    private long checksum;
+
+    public ScheduleIndex() {
+        this(LongTable.ofWidth(2), LongTable.ofPairs(), 0);
+    }
+
+    private ScheduleIndex(LongTable bySequence, LongTable byTime, long checksum) {
+        this.bySequence = bySequence;
+        this.byTime = byTime;
+        this.checksum = checksum;
+    }
+
+    /** Shares its pages with this index, and may be read by another thread. */
+    public ScheduleIndex copy() {
+        return new ScheduleIndex(bySequence.copy(), byTime.copy(), checksum);
+    }
+
+    /**
+     * Follows a message that was accepted. It replaces a schedule on its subject, may be one itself, and may be a firing
+     * that moves or ends another.
+     *
+     * @param sequence 0 when the message is not held
+     * @param replaced the sequence that was the last on its subject, or 0
+     * @param scheduler the last sequence on the subject that its {@link Schedule#SCHEDULER} names, or 0
+     */
+    public void follow(PublishHeaders headers, long sequence, long time, long replaced, long scheduler) {
+        remove(replaced);
+        if (headers.scheduleBlock != null && sequence > 0) {
+            Schedule schedule = Schedule.of(headers.scheduleBlock);
+            if (schedule.isComplete()) {
+                put(sequence, schedule.firstDue(time));
+            }
+        }
+        if (headers.scheduleNext == null || dueOf(scheduler) == ABSENT) {
+            return;
+        }
+        if (headers.scheduleNext.equals(Schedule.PURGE)) {
+            remove(scheduler);
+        } else if (Timing.parse("@at " + headers.scheduleNext, false) instanceof Timing.Once(long next)) {
+            put(scheduler, next);
+        }
+    }
+
+    public void put(long sequence, long due) {
+        remove(sequence);
+        bySequence.set(bySequence.add(sequence), 1, due);
+        byTime.add(due, sequence);
+        checksum += hash(sequence, due);
+    }
+
+    public void remove(long sequence) {
+        int at = bySequence.find(sequence);
+        if (at != LongTable.NONE) {
+            long due = bySequence.get(at, 1);
+            bySequence.remove(at);
+            // Adding a row that is there answers its position.
+            byTime.remove(byTime.add(due, sequence));
+            checksum -= hash(sequence, due);
+        }
+    }
+
+    /** Removes the schedules of a range, both ends included, whose messages are gone. */
+    public void removeGone(long from, long to, LongPredicate held) {
+        for (int at = bySequence.ceiling(from); at != LongTable.NONE && bySequence.get(at, 0) <= to; ) {
+            long sequence = bySequence.get(at, 0);
+            if (held.test(sequence)) {
+                at = bySequence.next(at);
+            } else {
+                remove(sequence);
+                at = bySequence.ceiling(sequence);
+            }
+        }
+    }
+
+    public void clear() {
+        bySequence = LongTable.ofWidth(2);
+        byTime = LongTable.ofPairs();
+        checksum = 0;
+    }
+
+    private static long hash(long sequence, long due) {
+        return (sequence * 0x9E3779B97F4A7C15L + 1) * (due * 2 + 1);
+    }
+
+    public long dueOf(long sequence) {
+        int at = bySequence.find(sequence);
+        return at == LongTable.NONE ? ABSENT : bySequence.get(at, 1);
+    }
+
+    /** The earliest time that is not before {@code from}; {@link Timing#NEVER} when there is none. */
+    public long nextDue(long from) {
+        int at = byTime.ceiling(from);
+        return at == LongTable.NONE ? Timing.NEVER : byTime.get(at, 0);
+    }
+
+    /** Visits the schedules that are due by a time, the earliest first. */
+    public void forEachDue(long now, Visitor visitor) {
+        int at = byTime.first();
+        while (at != LongTable.NONE
+                && byTime.get(at, 0) <= now
+                && visitor.visit(byTime.get(at, 1), byTime.get(at, 0))) {
+            at = byTime.next(at);
+        }
+    }
+
+    /** Visits the schedules from a sequence on. */
+    public void forEachFrom(long sequence, Visitor visitor) {
+        int at = bySequence.ceiling(sequence);
+        while (at != LongTable.NONE && visitor.visit(bySequence.get(at, 0), bySequence.get(at, 1))) {
+            at = bySequence.next(at);
+        }
+    }
+
+    public int size() {
+        return bySequence.size();
+    }
+
+    public boolean isEmpty() {
+        return bySequence.isEmpty();
+    }
+
+    public long memoryBytes() {
+        return isEmpty() ? 0 : bySequence.memoryBytes() + byTime.memoryBytes();
+    }
+
+    public long digest(long sum) {
+        return isEmpty() ? sum : sum * 31 + checksum;
+    }
+
+    public void encode(ByteWriter out) {
+        out.varint(size());
+        forEachFrom(0, (sequence, due) -> {
+            out.varint(sequence).varint(due);
+            return true;
+        });
+    }
+
+    public void decode(ByteReader in) {
+        for (long left = in.varint(); left > 0; left--) {
+            put(in.varint(), in.varint());
+        }
+    }
+}

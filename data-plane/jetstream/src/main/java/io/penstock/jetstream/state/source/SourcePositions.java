@@ -1,0 +1,109 @@
+package io.penstock.jetstream.state.source;
+
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * How far a stream has copied each origin. The position of a removed source is kept while the stream may still hold its
+ * messages, so that adding the source again copies nothing twice.
+ */
+public final class SourcePositions {
+    /** The most sources of one stream. As many positions of removed sources are kept. */
+    public static final int MAX_SOURCES = 2_000;
+
+    private static final int POSITION_BYTES = 200;
+
+    private final TreeMap<String, SourcePosition> byKey = new TreeMap<>();
+    private long memoryBytes;
+
+    /** The position of a source; at the beginning when nothing was copied. */
+    public SourcePosition of(String key) {
+        SourcePosition position = byKey.get(key);
+        return position == null ? new SourcePosition(key, "", 0, 0, 0) : position;
+    }
+
+    public void put(SourcePosition position) {
+        if (byKey.put(position.key(), position) == null) {
+            memoryBytes += bytes(position);
+        }
+    }
+
+    /**
+     * Drops the positions that a new configuration has no use for.
+     *
+     * @param before the keys of the sources so far
+     * @param firstSequence of the stream
+     */
+    public void reconfigured(Set<String> before, Set<String> after, long firstSequence) {
+        List<SourcePosition> retired = new ArrayList<>();
+        for (SourcePosition position : all()) {
+            if (before.contains(position.key()) && after.contains(position.key())) {
+                continue;
+            }
+            if (position.storedAt() < firstSequence || position.key().equals(Source.MIRROR_KEY)) {
+                remove(position);
+            } else if (!after.contains(position.key())) {
+                retired.add(position);
+            }
+        }
+        retired.sort(Comparator.comparingLong(SourcePosition::storedAt));
+        retired.subList(0, Math.max(0, retired.size() - MAX_SOURCES)).forEach(this::remove);
+    }
+
+    private void remove(SourcePosition position) {
+        byKey.remove(position.key());
+        memoryBytes -= bytes(position);
+    }
+
+    private static long bytes(SourcePosition position) {
+        return POSITION_BYTES + position.key().length();
+    }
+
+    /** A copy, in the order of the keys. */
+    public List<SourcePosition> all() {
+        return List.copyOf(byKey.values());
+    }
+
+    public boolean isEmpty() {
+        return byKey.isEmpty();
+    }
+
+    public long memoryBytes() {
+        return memoryBytes;
+    }
+
+    public long digest(long start) {
+        long sum = start;
+        for (SourcePosition position : byKey.values()) {
+            sum = (sum * 31 + position.key().hashCode()) * 31
+                    + position.identity().hashCode();
+            sum = ((sum * 31 + position.sequence()) * 31 + position.time()) * 31 + position.storedAt();
+        }
+        return sum;
+    }
+
+    /** The present positions, to be encoded later by any thread. */
+    public Consumer<ByteWriter> freeze() {
+        List<SourcePosition> frozen = all();
+        return out -> {
+            out.varint(frozen.size());
+            frozen.forEach(p -> out.text(p.key())
+                    .text(p.identity())
+                    .varint(p.sequence())
+                    .varint(p.time())
+                    .varint(p.storedAt()));
+        };
+    }
+
+    public void decode(ByteReader in) {
+        for (long left = in.varint(); left > 0; left--) {
+            put(new SourcePosition(in.text(), in.text(), in.varint(), in.varint(), in.varint()));
+        }
+    }
+}

@@ -1,0 +1,81 @@
+package io.penstock.jetstream.stream;
+
+import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
+
+/** The features of one stream on its leader. Owned by the loop. */
+final class LedFeatures {
+    private final List<StreamFeature.Kind> kinds;
+    private final Function<StreamFeature.Kind, StreamFeature> create;
+    private final List<StreamFeature> features = new ArrayList<>(0);
+    private boolean running;
+
+    LedFeatures(List<StreamFeature.Kind> kinds, Function<StreamFeature.Kind, StreamFeature> create) {
+        this.kinds = kinds;
+        this.create = create;
+    }
+
+    void start(StreamConfig config) {
+        if (!running) {
+            running = true;
+            features.forEach(StreamFeature::start);
+            addWanted(config);
+        }
+    }
+
+    void stop() {
+        if (running) {
+            running = false;
+            features.forEach(StreamFeature::stop);
+        }
+    }
+
+    void reconfigured(StreamConfig config) {
+        if (running) {
+            features.forEach(StreamFeature::reconfigured);
+            addWanted(config);
+        }
+    }
+
+    private void addWanted(StreamConfig config) {
+        for (StreamFeature.Kind kind : kinds) {
+            if (kind.wanted().test(config) && get(kind.type()) == null) {
+                features.add(create.apply(kind));
+                features.getLast().start();
+            }
+        }
+    }
+
+    void stored(long sequence, String subject) {
+        for (int i = 0; running && i < features.size(); i++) {
+            features.get(i).stored(sequence, subject);
+        }
+    }
+
+    void removed(long sequence, String subject) {
+        for (int i = 0; running && i < features.size(); i++) {
+            features.get(i).removed(sequence, subject);
+        }
+    }
+
+    void purged() {
+        if (running) {
+            features.forEach(StreamFeature::purged);
+        }
+    }
+
+    void deleted() {
+        features.forEach(StreamFeature::deleted);
+    }
+
+    <T> T get(Class<T> type) {
+        for (StreamFeature feature : features) {
+            if (type.isInstance(feature)) {
+                return type.cast(feature);
+            }
+        }
+        return null;
+    }
+}
