@@ -1,5 +1,6 @@
 package io.penstock.jetstream.state;
 
+import io.penstock.jetstream.state.header.MessageBytes;
 import io.penstock.jetstream.state.header.PublishHeaders;
 import io.penstock.jetstream.state.index.DedupeWindow;
 import io.penstock.protocol.jetstream.ApiError;

@@ -2,6 +2,7 @@ package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.counter.Counter;
 import io.penstock.jetstream.state.header.HeaderEdits;
+import io.penstock.jetstream.state.header.MessageBytes;
 import io.penstock.jetstream.state.header.PublishHeaders;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;

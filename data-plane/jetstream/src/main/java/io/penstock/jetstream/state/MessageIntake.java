@@ -1,6 +1,7 @@
 package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.header.HeaderEdits;
+import io.penstock.jetstream.state.header.MessageBytes;
 import io.penstock.jetstream.state.header.PublishHeaders;
 import io.penstock.jetstream.state.index.DedupeWindow;
 import io.penstock.jetstream.state.schedule.Schedule;

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.header.HeaderEdits;
+import io.penstock.jetstream.state.header.MessageBytes;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.state.source.SourcePosition;
 import io.penstock.jetstream.state.source.SourcePositions;

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.state;
 
+import io.penstock.jetstream.state.header.MessageBytes;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;

@@ -2,6 +2,7 @@ package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.consumer.StartSearches;
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.state.header.MessageBytes;
 import io.penstock.jetstream.state.index.ExpiryIndex;
 import io.penstock.jetstream.state.index.LostSequences;
 import io.penstock.jetstream.state.schedule.ScheduleIndex;

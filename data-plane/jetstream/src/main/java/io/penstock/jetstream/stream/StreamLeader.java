@@ -18,6 +18,7 @@ import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.Ticket;
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.stream.usage.StreamUsage;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;

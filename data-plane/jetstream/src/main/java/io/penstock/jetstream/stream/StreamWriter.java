@@ -5,6 +5,7 @@ import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.PublishResult;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.stream.usage.Ingest;
 import io.penstock.protocol.jetstream.ApiError;
 
 /**

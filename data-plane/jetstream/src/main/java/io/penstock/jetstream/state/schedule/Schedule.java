@@ -30,7 +30,7 @@ public record Schedule(Timing timing, String zone, String target, String source,
 
     /** The headers that a firing does not take over from the message that it copies. */
     private static final List<String> NOT_COPIED =
-            List.of("Nats-Schedule", "Nats-Expected-",  "Nats-Msg-Id:", "Nats-TTL:", "Nats-Rollup:");
+            List.of("Nats-Schedule", "Nats-Expected-", "Nats-Msg-Id:", "Nats-TTL:", "Nats-Rollup:");
 
     public static Schedule of(byte[] headers) {
         String zone = Headers.value(headers, ZONE);

@@ -1,4 +1,4 @@
-package io.penstock.jetstream.stream;
+package io.penstock.jetstream.stream.usage;
 
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.jetstream.account.AccountContext;
@@ -10,7 +10,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * What waits to be stored in one stream. It is charged to the account's memory. Above a window, publishers are paused;
  * above a hard bound, which only those reach that cannot be paused, messages are refused. Any thread.
  */
-final class Ingest {
+public final class Ingest {
 
     /** Heap for a waiting message beside its bytes, rounded up so that a window holds some 7,000 small messages. */
     private static final int MESSAGE_WEIGHT = 512;
@@ -28,7 +28,7 @@ final class Ingest {
     /** What waits in all streams of the account that share the kind of storage. */
     private final AtomicLong accountBytes;
 
-    Ingest(AccountContext account, StorageType storage) {
+    public Ingest(AccountContext account, StorageType storage) {
         this.account = account;
         this.accountBytes = account.shared().ledger().waiting(storage);
         this.maxMessages = account.loopContext().options().ingestMessages();
@@ -36,7 +36,7 @@ final class Ingest {
     }
 
     /** Takes a message into account; false when there is no room for it. */
-    boolean admit(int size) {
+    public boolean admit(int size) {
         if (messages.get() >= maxMessages
                 || bytes.get() >= maxBytes
                 || (window.isFull() && account.memoryRefusal(size) != null)) {
@@ -47,12 +47,12 @@ final class Ingest {
     }
 
     /** Takes a record of the leader into account, which bounds its own. */
-    void force(int size) {
+    public void force(int size) {
         add(1, size);
     }
 
     /** Pauses the publisher of this message if the stream or the account has enough to do. */
-    void slowDown(InboundMessage message) {
+    public void slowDown(InboundMessage message) {
         PublishWindow full = window.isFull() ? window : account.shared().window();
         if (full.isFull()) {
             full.resumeLater(message.pausePublisher());
@@ -60,29 +60,29 @@ final class Ingest {
     }
 
     /** Takes messages of an open atomic batch out of the window: they wait for their publisher, who must not pause. */
-    void stage(int count, long size) {
+    public void stage(int count, long size) {
         long weight = weight(count, size);
         account.shared().memory().charge(weight);
         occupy(-weight);
     }
 
-    void unstage(int count, long size) {
+    public void unstage(int count, long size) {
         stage(-count, -size);
     }
 
-    long messages() {
+    public long messages() {
         return messages.get();
     }
 
-    long bytes() {
+    public long bytes() {
         return bytes.get();
     }
 
-    void done(int size) {
+    public void done(int size) {
         done(1, size);
     }
 
-    void done(int count, long size) {
+    public void done(int count, long size) {
         add(-count, -size);
     }
 

@@ -1,20 +1,20 @@
-package io.penstock.jetstream.state;
+package io.penstock.jetstream.state.header;
 
 import io.penstock.protocol.binary.ByteReader;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /** Where headers and payload of a message lie in an array. Filled again for each message, so that none costs an object. */
-final class MessageBytes {
+public final class MessageBytes {
     private static final byte[] NONE = {};
 
-    byte[] array = NONE;
-    int headersOffset;
-    int headersLength;
-    int payloadOffset;
-    int payloadLength;
+    public byte[] array = NONE;
+    public int headersOffset;
+    public int headersLength;
+    public int payloadOffset;
+    public int payloadLength;
 
-    MessageBytes of(byte[] bytes, int headersAt, int headersBytes, int payloadAt, int payloadBytes) {
+    public MessageBytes of(byte[] bytes, int headersAt, int headersBytes, int payloadAt, int payloadBytes) {
         array = bytes;
         headersOffset = headersAt;
         headersLength = headersBytes;
@@ -24,30 +24,30 @@ final class MessageBytes {
     }
 
     /** Keeps no message alive that is done with. */
-    void release() {
+    public void release() {
         of(NONE, 0, 0, 0, 0);
     }
 
-    long checksum() {
+    public long checksum() {
         CRC32C crc = new CRC32C();
         crc.update(array, headersOffset, headersLength);
         crc.update(array, payloadOffset, payloadLength);
         return crc.getValue();
     }
 
-    MessageBytes of(MessageBytes other) {
+    public MessageBytes of(MessageBytes other) {
         return of(other.array, other.headersOffset, other.headersLength, other.payloadOffset, other.payloadLength);
     }
 
     /** Points at a new array with these parts. */
-    MessageBytes of(byte[] headers, byte[] payload) {
+    public MessageBytes of(byte[] headers, byte[] payload) {
         byte[] both = Arrays.copyOf(headers, headers.length + payload.length);
         System.arraycopy(payload, 0, both, headers.length, payload.length);
         return of(both, 0, headers.length, headers.length, payload.length);
     }
 
     /** Points at the two blocks that the reader comes to next. */
-    MessageBytes read(ByteReader in) {
+    public MessageBytes read(ByteReader in) {
         int headers = in.length();
         int headersAt = in.position();
         in.skip(headers);
@@ -57,11 +57,11 @@ final class MessageBytes {
         return of(in.array(), headersAt, headers, payloadAt, payload);
     }
 
-    byte[] copyHeaders() {
+    public byte[] copyHeaders() {
         return Arrays.copyOfRange(array, headersOffset, headersOffset + headersLength);
     }
 
-    byte[] copyPayload() {
+    public byte[] copyPayload() {
         return Arrays.copyOfRange(array, payloadOffset, payloadOffset + payloadLength);
     }
 }

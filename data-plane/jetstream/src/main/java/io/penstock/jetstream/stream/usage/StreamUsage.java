@@ -1,4 +1,4 @@
-package io.penstock.jetstream.stream;
+package io.penstock.jetstream.stream.usage;
 
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.StorageLedger;
@@ -6,7 +6,7 @@ import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.protocol.jetstream.StreamConfig;
 
 /** Keeps the account's ledger up to date with one stream that this node leads. Owned by the loop. */
-final class StreamUsage {
+public final class StreamUsage {
     private final AccountContext account;
     private final StreamMachine machine;
     private final Runnable settle = this::settle;
@@ -16,13 +16,13 @@ final class StreamUsage {
     private boolean changed;
     private boolean closed;
 
-    StreamUsage(AccountContext account, StreamMachine machine) {
+    public StreamUsage(AccountContext account, StreamMachine machine) {
         this.account = account;
         this.machine = machine;
     }
 
     /** The stream may have grown or shrunk. It is counted once, before the turn's replies are sent. */
-    void changed() {
+    public void changed() {
         if (!changed && !closed) {
             changed = true;
             account.loopContext().defer(settle);
@@ -30,7 +30,7 @@ final class StreamUsage {
     }
 
     /** The stream counts here no more. */
-    void close() {
+    public void close() {
         closed = true;
         settle();
     }
