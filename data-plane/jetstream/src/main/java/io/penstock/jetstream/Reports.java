@@ -1,5 +1,6 @@
 package io.penstock.jetstream;
 
+import io.penstock.jetstream.api.request.ConsumerViews;
 import io.penstock.jetstream.api.request.Views;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.HostedAccount;
@@ -61,7 +62,7 @@ final class Reports {
         return new JetStreamStats.StreamStats(
                 Views.replica(group.context(), stream),
                 stream.consumers().stream()
-                        .map(consumer -> Views.replica(group.context(), stream, consumer))
+                        .map(consumer -> ConsumerViews.replica(group.context(), stream, consumer))
                         .toList());
     }
 }

@@ -4,6 +4,7 @@ import io.penstock.jetstream.account.Account;
 import io.penstock.jetstream.account.Accounts;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.account.StreamDirectory;
+import io.penstock.jetstream.api.request.ConsumerViews;
 import io.penstock.jetstream.api.request.Views;
 import io.penstock.jetstream.consumer.ConsumerLeader;
 import io.penstock.jetstream.host.GroupHost;
@@ -85,7 +86,7 @@ final class StatsReport {
         try {
             for (int i = 0; i < INFOS_PER_STEP; i++) {
                 if (consumers.hasNext() && stillLed(current)) {
-                    described.add(Views.consumer(current, consumers.next(), true));
+                    described.add(ConsumerViews.consumer(current, consumers.next(), true));
                 } else if (streams.isEmpty()) {
                     done.complete(this);
                     return false;

@@ -1,6 +1,14 @@
 package io.penstock.jetstream.consumer;
 
 import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.consumer.ack.AckBody;
+import io.penstock.jetstream.consumer.ack.AckProcessor;
+import io.penstock.jetstream.consumer.ack.AckSubject;
+import io.penstock.jetstream.consumer.context.Allowance;
+import io.penstock.jetstream.consumer.context.ConsumerContext;
+import io.penstock.jetstream.consumer.context.Dispatcher;
+import io.penstock.jetstream.consumer.context.ProgressWriter;
+import io.penstock.jetstream.consumer.delivery.Delivery;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.GoTime;

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.consumer;
 
 import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.group.DeferredCleanup;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;

@@ -1,6 +1,11 @@
 package io.penstock.jetstream.consumer;
 
 import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.consumer.ack.AckInterest;
+import io.penstock.jetstream.consumer.ack.AckSubject;
+import io.penstock.jetstream.consumer.context.Allowance;
+import io.penstock.jetstream.consumer.context.ConsumerContext;
+import io.penstock.jetstream.consumer.context.ConsumerGroup;
 import io.penstock.jetstream.state.StreamEvents;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;

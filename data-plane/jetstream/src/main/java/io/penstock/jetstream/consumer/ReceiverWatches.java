@@ -2,6 +2,7 @@ package io.penstock.jetstream.consumer;
 
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
+import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.protocol.Subjects;
 import java.util.function.Consumer;

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.consumer;
 
+import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.state.index.SortedPages;
 import java.util.Iterator;
 import java.util.function.BooleanSupplier;

@@ -1,6 +1,6 @@
 package io.penstock.jetstream.stream;
 
-import io.penstock.jetstream.consumer.ConsumerGroup;
+import io.penstock.jetstream.consumer.context.ConsumerGroup;
 import io.penstock.jetstream.group.GroupApplier;
 import io.penstock.jetstream.state.StreamMachine;
 import java.util.ArrayList;

@@ -2,9 +2,9 @@ package io.penstock.jetstream.api.consumer;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.api.request.Responder;
-import io.penstock.jetstream.api.request.Views;
-import io.penstock.jetstream.consumer.Allowance;
+import io.penstock.jetstream.api.request.ConsumerViews;
 import io.penstock.jetstream.consumer.ConsumerLeader;
+import io.penstock.jetstream.consumer.context.Allowance;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.JetStreamJson;
@@ -104,7 +104,7 @@ final class ConsumerInfos {
         }
         ConsumerLeader consumer = counter.apply(name, allowance);
         if (consumer != null) {
-            infos.add(JetStreamJson.tree(Views.consumer(stream, consumer, versions)));
+            infos.add(JetStreamJson.tree(ConsumerViews.consumer(stream, consumer, versions)));
             allowance.spend(INFO_UNITS);
         }
         return consumer != null;

@@ -6,29 +6,23 @@ import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.account.Account;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.assignment.Assignments;
-import io.penstock.jetstream.consumer.ConsumerLeader;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.sourcing.SourceViews;
 import io.penstock.jetstream.state.StreamMachine;
-import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.AccountLimits;
 import io.penstock.protocol.jetstream.AccountTier;
 import io.penstock.protocol.jetstream.ApiStats;
 import io.penstock.protocol.jetstream.ClusterInfo;
-import io.penstock.protocol.jetstream.ConsumerConfig;
-import io.penstock.protocol.jetstream.ConsumerInfo;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.JetStreamJson;
-import io.penstock.protocol.jetstream.SequenceInfo;
 import io.penstock.protocol.jetstream.StreamAlternate;
 import io.penstock.protocol.jetstream.StreamConfig;
 import io.penstock.protocol.jetstream.StreamInfo;
 import io.penstock.protocol.jetstream.StreamSourceInfo;
 import io.penstock.protocol.jetstream.StreamStateInfo;
 import io.penstock.storage.StreamState;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,7 +30,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Shows streams, consumers and accounts the way the API does. */
+/** Shows streams and accounts the way the API does. */
 public final class Views {
     /** Names in one answer of a list of names. */
     public static final int NAMES_PAGE = 1024;
@@ -46,17 +40,10 @@ public final class Views {
 
     private Views() {}
 
-    private static Map<String, String> withVersion(Map<String, String> metadata) {
+    static Map<String, String> withVersion(Map<String, String> metadata) {
         Map<String, String> all = new HashMap<>(metadata);
         all.put("_nats.level", Integer.toString(ServerIdentity.API_LEVEL));
         all.put("_nats.ver", ServerIdentity.PROTOCOL_VERSION);
-        return all;
-    }
-
-    /** The level a consumer asks of a server changes as it is paused and resumed. */
-    private static Map<String, String> withLevel(ConsumerConfig config) {
-        Map<String, String> all = withVersion(config.metadata());
-        all.put("_nats.req.level", config.pauseUntil() == null ? "0" : "1");
         return all;
     }
 
@@ -147,52 +134,6 @@ public final class Views {
                 s.deleted(),
                 deleted,
                 consumers);
-    }
-
-    /** A consumer, with metadata about the server's version when {@code versions}. */
-    public static ConsumerInfo consumer(StreamLeader stream, ConsumerLeader consumer, boolean versions) {
-        return consumer(stream.group(), stream.machine(), consumer.live(), consumer, versions);
-    }
-
-    /** A consumer as a node has it that does not lead its stream: who waits and what is undelivered only leaders know. */
-    public static ConsumerInfo replica(GroupContext group, StreamMachine stream, ConsumerState consumer) {
-        return consumer(group, stream, consumer, null, true);
-    }
-
-    /** @param led the consumer at work, null where it is not led */
-    private static ConsumerInfo consumer(
-            GroupContext group, StreamMachine stream, ConsumerState consumer, ConsumerLeader led, boolean versions) {
-        return new ConsumerInfo(
-                stream.config().name(),
-                consumer.name(),
-                GoTime.instant(consumer.created()),
-                config(ClusterViews.config(group, stream), consumer, versions),
-                new SequenceInfo(
-                        consumer.deliveredConsumer(), consumer.deliveredStream(), time(consumer.deliveredAt())),
-                new SequenceInfo(consumer.ackFloorConsumer(), consumer.ackFloorStream(), time(consumer.ackedAt())),
-                consumer.pending().size(),
-                (int) consumer.redelivered(),
-                led == null ? 0 : led.numWaiting(),
-                led == null ? 0 : led.numPending(),
-                ClusterViews.ofConsumer(group, consumer.config().numReplicas()),
-                led != null && led.pushBound(),
-                led != null && led.paused(),
-                led == null ? 0 : led.pauseRemaining(),
-                GoTime.instant(group.loop().now()));
-    }
-
-    /** Never with more replicas than the stream has, which may have had more when the consumer was made. */
-    private static ConsumerConfig config(StreamConfig stream, ConsumerState consumer, boolean versions) {
-        ConsumerConfig config = consumer.config();
-        int most = stream.numReplicas();
-        if (config.numReplicas() > most) {
-            config = config.toBuilder().numReplicas(most).build();
-        }
-        return versions ? config.toBuilder().metadata(withLevel(config)).build() : config;
-    }
-
-    private static Instant time(long nanos) {
-        return nanos == 0 ? null : GoTime.instant(nanos);
     }
 
     /** An account's usage and limits. */

@@ -1,6 +1,9 @@
-package io.penstock.jetstream.consumer;
+package io.penstock.jetstream.consumer.ack;
 
 import io.penstock.jetstream.account.Advisories;
+import io.penstock.jetstream.consumer.context.Allowance;
+import io.penstock.jetstream.consumer.context.ConsumerContext;
+import io.penstock.jetstream.consumer.context.ProgressWriter;
 import io.penstock.jetstream.state.consumer.PendingSet;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.jetstream.AckPolicy;
@@ -9,7 +12,7 @@ import io.penstock.protocol.jetstream.AckPolicy;
  * What becomes of one consumer's messages after their delivery: acknowledgements, timeouts, and removal from the stream.
  * Owned by the loop.
  */
-final class AckProcessor {
+public final class AckProcessor {
     private static final String DELETED = "Unacknowledged message was deleted";
 
     /** What an advisory counts for in an {@link Allowance}. */
@@ -25,26 +28,26 @@ final class AckProcessor {
     private long purgedFrom;
 
     /** @param wake is run when there may be something to deliver */
-    AckProcessor(ConsumerContext context, ProgressWriter progress, Runnable wake) {
+    public AckProcessor(ConsumerContext context, ProgressWriter progress, Runnable wake) {
         this.context = context;
         this.progress = progress;
         this.wake = wake;
         this.deadlines = new AckDeadlines(context, progress, this::overdue);
     }
 
-    AckDeadlines deadlines() {
+    public AckDeadlines deadlines() {
         return deadlines;
     }
 
     /** The leader's copy was replaced. */
-    void reset() {
+    public void reset() {
         redeliveries.clear();
     }
 
     // --- acknowledgements -----------------------------------------------------------------------------------------
 
     /** Takes the acknowledgement of a message that was delivered. */
-    void acknowledge(AckSubject ack, AckBody body) {
+    public void acknowledge(AckSubject ack, AckBody body) {
         long sequence = ack.streamSequence();
         switch (body.kind()) {
             case ACK, NEXT -> ack(sequence);
@@ -127,7 +130,7 @@ final class AckProcessor {
      * The next message to hand out again: pending, held, and not delivered too often. Null when there is none or the
      * allowance is used up.
      */
-    PendingSet.Entry nextRedelivery(Allowance allowance) {
+    public PendingSet.Entry nextRedelivery(Allowance allowance) {
         while (true) {
             PendingSet.Entry entry = redeliveries.peek(pending(), allowance);
             if (entry == null) {
@@ -148,13 +151,13 @@ final class AckProcessor {
     }
 
     /** The entry that {@link #nextRedelivery} answered went out. */
-    void redelivered(PendingSet.Entry entry, long now) {
+    public void redelivered(PendingSet.Entry entry, long now) {
         redeliveries.remove(pending(), entry);
         deadlines.watch(progress.redeliver(entry, now));
     }
 
     /** A message went out for the first time. */
-    void delivered(long sequence, long now) {
+    public void delivered(long sequence, long now) {
         long deadline = progress.deliver(sequence, now);
         if (progress.live().config().ackPolicy() != AckPolicy.NONE) {
             deadlines.watch(deadline);
@@ -164,17 +167,17 @@ final class AckProcessor {
     // --- removed messages -----------------------------------------------------------------------------------------
 
     /** A message that was delivered is gone from the stream. */
-    void removed(long sequence) {
+    public void removed(long sequence) {
         terminate(pending().get(sequence), DELETED);
     }
 
     /** Any of them may be gone; {@link #dropPurged} finds out which. */
-    void purged() {
+    public void purged() {
         purgedFrom = 1;
     }
 
     /** Ends the wait for messages that were purged, as far as the allowance goes. */
-    void dropPurged(Allowance allowance) {
+    public void dropPurged(Allowance allowance) {
         while (purgedFrom > 0 && allowance.remains()) {
             PendingSet.Entry entry = pending().from(purgedFrom);
             purgedFrom = entry == null ? 0 : entry.streamSequence() + 1;
@@ -190,7 +193,7 @@ final class AckProcessor {
         return context.store().nextSequence(SubjectFilter.ALL, sequence, sequence) != 0;
     }
 
-    long memoryBytes() {
+    public long memoryBytes() {
         return redeliveries.memoryBytes();
     }
 

@@ -1,5 +1,6 @@
-package io.penstock.jetstream.consumer;
+package io.penstock.jetstream.consumer.ack;
 
+import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.PendingSet;
 import java.util.Random;

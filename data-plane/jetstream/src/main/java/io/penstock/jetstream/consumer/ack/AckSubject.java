@@ -1,16 +1,16 @@
-package io.penstock.jetstream.consumer;
+package io.penstock.jetstream.consumer.ack;
 
 /**
  * The subject an acknowledgement is published to: {@code $JS.ACK.<stream>.<consumer>.<deliveries>.<stream
  * sequence>.<consumer sequence>.<time>.<pending>}, or with domain and account hash before the stream.
  */
-record AckSubject(
+public record AckSubject(
         String stream, String consumer, long deliveries, long streamSequence, long consumerSequence, boolean longForm) {
     private static final int SHORT_TOKENS = 9;
     private static final int LONG_TOKENS = 11;
 
     /** Reads a subject; null when it is not of this form. */
-    static AckSubject parse(String subject) {
+    public static AckSubject parse(String subject) {
         int tokens = 1;
         for (int i = 0; i < subject.length(); i++) {
             if (subject.charAt(i) == '.') {

@@ -1,6 +1,10 @@
-package io.penstock.jetstream.consumer;
+package io.penstock.jetstream.consumer.delivery;
 
 import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.consumer.ack.AckProcessor;
+import io.penstock.jetstream.consumer.context.Allowance;
+import io.penstock.jetstream.consumer.context.ConsumerContext;
+import io.penstock.jetstream.consumer.context.ProgressWriter;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.PendingSet;
 import io.penstock.protocol.Subjects;
@@ -13,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Hands the messages of one consumer to its pull requests or its push subject. Owned by the loop. */
-final class Delivery {
+public final class Delivery {
     private static final Logger LOG = LoggerFactory.getLogger(Delivery.class);
 
     /** So many messages may be pending though the account is out of memory: it must be able to drain its streams. */
@@ -41,7 +45,7 @@ final class Delivery {
     private long timerAt;
     private boolean warnedOfMemory;
 
-    Delivery(ConsumerContext context, ProgressWriter progress, AckProcessor acks, Runnable wake) {
+    public Delivery(ConsumerContext context, ProgressWriter progress, AckProcessor acks, Runnable wake) {
         this.context = context;
         this.progress = progress;
         this.acks = acks;
@@ -51,7 +55,7 @@ final class Delivery {
         this.undelivered = new PendingCount(context.store());
     }
 
-    void start() {
+    public void start() {
         if (config().replayPolicy() == ReplayPolicy.ORIGINAL) {
             pace.begin(context.store().state().lastSequence());
         }
@@ -67,7 +71,7 @@ final class Delivery {
         push.start();
     }
 
-    void stop(String reason) {
+    public void stop(String reason) {
         if (pulls != null) {
             pulls.close(reason);
             pulls = null;
@@ -82,7 +86,7 @@ final class Delivery {
         }
     }
 
-    void reconfigured(ConsumerConfig before) {
+    public void reconfigured(ConsumerConfig before) {
         forget();
         if (push != null && !before.deliverSubject().equals(config().deliverSubject())) {
             push.stop();
@@ -91,7 +95,7 @@ final class Delivery {
     }
 
     /** The filter or the position changed. */
-    void forget() {
+    public void forget() {
         undelivered.forget();
         cursor.forget();
     }
@@ -99,7 +103,7 @@ final class Delivery {
     // --- handing out ----------------------------------------------------------------------------------------------
 
     /** Hands out what it can, as far as the allowance goes. */
-    void pump(Allowance allowance) {
+    public void pump(Allowance allowance) {
         boolean more = true;
         while (more && allowance.remains() && !cursor.reading() && hasReceiver()) {
             more = deliverNext(allowance);
@@ -239,7 +243,7 @@ final class Delivery {
     // --- receivers ------------------------------------------------------------------------------------------------
 
     /** Takes a pull request in. An account that is out of memory may have one waiting for each consumer. */
-    void pull(String reply, byte[] body) {
+    public void pull(String reply, byte[] body) {
         if (pulls == null) {
             context.status(reply, "409 Consumer is push based", "");
             return;
@@ -265,21 +269,21 @@ final class Delivery {
                 : Long.MAX_VALUE;
     }
 
-    void answerFlowControl(String subject) {
+    public void answerFlowControl(String subject) {
         if (push != null) {
             push.answered(subject);
         }
     }
 
     /** Until when a receiver was there: now, the time at which the last one left, or {@link Long#MIN_VALUE}. */
-    long activeUntil(long now) {
+    public long activeUntil(long now) {
         if (push != null) {
             return push.active() ? now : push.inactiveSince();
         }
         return numWaiting() > 0 ? now : pulls.lastActive();
     }
 
-    int numWaiting() {
+    public int numWaiting() {
         if (pulls == null) {
             return 0;
         }
@@ -288,27 +292,27 @@ final class Delivery {
     }
 
     /** Whether a request waits or somebody listens; requests whose sender has left count until they are dropped. */
-    boolean inUse() {
+    public boolean inUse() {
         return pushBound() || (pulls != null && !pulls.isEmpty());
     }
 
-    boolean pushBound() {
+    public boolean pushBound() {
         return push != null && push.active();
     }
 
-    long numPending() {
+    public long numPending() {
         return undelivered.of(live());
     }
 
-    PendingCount undelivered() {
+    public PendingCount undelivered() {
         return undelivered;
     }
 
-    long memoryBytes() {
+    public long memoryBytes() {
         return pulls == null ? 0 : pulls.memoryBytes();
     }
 
-    String subjectNames() {
+    public String subjectNames() {
         return subjectNames;
     }
 

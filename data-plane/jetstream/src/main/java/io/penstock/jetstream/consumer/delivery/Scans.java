@@ -1,5 +1,6 @@
-package io.penstock.jetstream.consumer;
+package io.penstock.jetstream.consumer.delivery;
 
+import io.penstock.jetstream.consumer.context.Allowance;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.storage.StreamStore;
 

@@ -1,4 +1,4 @@
-package io.penstock.jetstream.consumer;
+package io.penstock.jetstream.consumer.ack;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.penstock.jetstream.state.header.Headers;
@@ -13,9 +13,9 @@ import java.nio.charset.StandardCharsets;
  * @param argument what follows the word: the reason of a termination, the request behind {@code +NXT}
  * @param delayNanos how long a redelivery is to wait, 0 for not at all
  */
-record AckBody(Kind kind, String argument, long delayNanos) {
+public record AckBody(Kind kind, String argument, long delayNanos) {
     /** The words of acknowledgements. */
-    enum Kind {
+    public enum Kind {
         /** Done. */
         ACK,
         /** Failed: deliver again. */
@@ -34,7 +34,7 @@ record AckBody(Kind kind, String argument, long delayNanos) {
 
     private static final AckBody DONE = new AckBody(Kind.ACK, "", 0);
 
-    static AckBody parse(byte[] body) {
+    public static AckBody parse(byte[] body) {
         if (body.length == 0) {
             return DONE;
         }
@@ -58,7 +58,7 @@ record AckBody(Kind kind, String argument, long delayNanos) {
     }
 
     /** The request behind {@code +NXT}. */
-    byte[] rest() {
+    public byte[] rest() {
         return argument.isEmpty() ? Headers.NONE : argument.getBytes(StandardCharsets.UTF_8);
     }
 

@@ -1,10 +1,11 @@
-package io.penstock.jetstream.consumer;
+package io.penstock.jetstream.consumer.ack;
 
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalHandler;
 import io.penstock.jetstream.account.Interest;
 import io.penstock.jetstream.account.Messages;
+import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.protocol.Subjects;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,11 +14,11 @@ import java.util.TreeMap;
  * The subscriptions on which the consumers of one stream take acknowledgements. They cover every consumer name, so an
  * acknowledgement that no consumer takes is answered with "no responders" from here.
  */
-final class AckInterest {
+public final class AckInterest {
     private static final String PREFIX = "$JS.ACK.";
 
     /** Where an acknowledgement goes; on the loop. */
-    interface Receiver {
+    public interface Receiver {
         /** Whether there is such a consumer and it takes acknowledgements. */
         boolean takes(String consumer);
 
@@ -30,14 +31,14 @@ final class AckInterest {
     private final String stream;
     private boolean subscribed;
 
-    AckInterest(ConsumerContext context, Receiver receiver) {
+    public AckInterest(ConsumerContext context, Receiver receiver) {
         this.context = context;
         this.receiver = receiver;
         this.interest = new Interest(context.account());
         this.stream = Subjects.fromUtf8(context.streamName());
     }
 
-    void subscribe(boolean wanted) {
+    public void subscribe(boolean wanted) {
         if (wanted == subscribed) {
             return;
         }

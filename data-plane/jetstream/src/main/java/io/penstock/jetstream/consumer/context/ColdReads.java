@@ -1,4 +1,4 @@
-package io.penstock.jetstream.consumer;
+package io.penstock.jetstream.consumer.context;
 
 import io.penstock.jetstream.loop.LoopContext;
 import java.util.ArrayDeque;
@@ -26,7 +26,7 @@ public final class ColdReads {
     }
 
     /** Runs {@code work} on the pool, then {@code done} on the loop. A consumer has one read under way at most. */
-    void read(String account, Runnable work, Runnable done) {
+    public void read(String account, Runnable work, Runnable done) {
         Lane lane = lanes.computeIfAbsent(account, _ -> new Lane());
         lane.waiting.add(new Read(work, done));
         startNext(account, lane);

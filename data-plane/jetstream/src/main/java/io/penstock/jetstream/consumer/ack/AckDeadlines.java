@@ -1,6 +1,8 @@
-package io.penstock.jetstream.consumer;
+package io.penstock.jetstream.consumer.ack;
 
 import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.consumer.context.ConsumerContext;
+import io.penstock.jetstream.consumer.context.ProgressWriter;
 import java.util.function.LongConsumer;
 import org.agrona.collections.LongArrayList;
 
@@ -8,7 +10,7 @@ import org.agrona.collections.LongArrayList;
  * Finds the deliveries of one consumer that were not acknowledged in time. When the earliest deadline has come, it passes
  * over the pending set, one slice for each turn. Owned by the loop.
  */
-final class AckDeadlines {
+public final class AckDeadlines {
     /** Deadlines closer than this are seen to together. */
     private static final long GRAIN = 1_000_000L;
 
@@ -39,14 +41,14 @@ final class AckDeadlines {
     }
 
     /** Sets the timer from the pending set as it is now. */
-    void start() {
+    public void start() {
         stop();
         running = true;
         boolean more = progress.live().pending().scan(0, OVERDUE_PER_SLICE, this::note) != 0;
         endPass(more ? context.loop().steady() : earliest);
     }
 
-    void stop() {
+    public void stop() {
         running = false;
         if (timer != null) {
             timer.cancel();

@@ -1,4 +1,4 @@
-package io.penstock.jetstream.consumer;
+package io.penstock.jetstream.consumer.delivery;
 
 import io.penstock.protocol.jetstream.GoTime;
 

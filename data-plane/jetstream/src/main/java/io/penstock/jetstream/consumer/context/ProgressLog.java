@@ -1,4 +1,4 @@
-package io.penstock.jetstream.consumer;
+package io.penstock.jetstream.consumer.context;
 
 import io.penstock.consensus.GroupLoop;
 import java.util.LinkedHashSet;
@@ -26,7 +26,7 @@ public final class ProgressLog {
     }
 
     /** A consumer has progress that is not in the log; {@code waitedFor} when somebody waits for it to be. */
-    void of(ProgressWriter consumer, boolean waitedFor) {
+    public void of(ProgressWriter consumer, boolean waitedFor) {
         unlogged.add(consumer);
         urgent |= waitedFor;
         if (waitedFor) {
@@ -62,7 +62,7 @@ public final class ProgressLog {
         }
     }
 
-    void forget(ProgressWriter consumer) {
+    public void forget(ProgressWriter consumer) {
         unlogged.remove(consumer);
     }
 

@@ -1,9 +1,9 @@
-package io.penstock.jetstream.consumer;
+package io.penstock.jetstream.consumer.context;
 
 /** How much work may still be done in a turn. A unit is about the delivery of one small message. */
 public final class Allowance {
     /** What one turn of the loop may spend, about a millisecond. */
-    static final int TURN = 1_024;
+    public static final int TURN = 1_024;
 
     /** What a request may spend at once, since a turn takes many requests. */
     private static final int REQUEST = 32;
@@ -14,7 +14,7 @@ public final class Allowance {
 
     private long left;
 
-    Allowance(long units) {
+    public Allowance(long units) {
         left = units;
     }
 
@@ -35,16 +35,16 @@ public final class Allowance {
         left -= units;
     }
 
-    void delivered(long bytes) {
+    public void delivered(long bytes) {
         left -= 1 + bytes / BYTES_PER_UNIT;
     }
 
     /** How many messages the next slice of a search or count may look at. */
-    int scannable() {
+    public int scannable() {
         return Math.max(LEAST_SCANNED, Math.clamp(left, 0, TURN) * SCANNED_PER_UNIT);
     }
 
-    void scanned(long messages) {
+    public void scanned(long messages) {
         left -= messages / SCANNED_PER_UNIT;
     }
 
@@ -52,7 +52,7 @@ public final class Allowance {
         left += units;
     }
 
-    long left() {
+    public long left() {
         return left;
     }
 }

@@ -1,5 +1,8 @@
-package io.penstock.jetstream.consumer;
+package io.penstock.jetstream.consumer.delivery;
 
+import io.penstock.jetstream.consumer.context.Allowance;
+import io.penstock.jetstream.consumer.context.ConsumerContext;
+import io.penstock.jetstream.consumer.context.ProgressWriter;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.storage.StoredMessage;

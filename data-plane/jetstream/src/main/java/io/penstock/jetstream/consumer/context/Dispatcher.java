@@ -1,4 +1,4 @@
-package io.penstock.jetstream.consumer;
+package io.penstock.jetstream.consumer.context;
 
 import io.penstock.consensus.GroupLoop;
 import io.penstock.consensus.ReplicatedLog;
@@ -32,7 +32,7 @@ public final class Dispatcher {
     private static final int QUANTUM = Allowance.TURN / 4;
 
     /** A consumer that may have something to hand out. */
-    interface Task {
+    public interface Task {
         String account();
 
         /** For the log. */
@@ -71,14 +71,14 @@ public final class Dispatcher {
         this.soon = soon;
     }
 
-    void ready(Task consumer) {
+    public void ready(Task consumer) {
         ready.computeIfAbsent(consumer.account(), _ -> new Lane(new LinkedHashSet<>(), new Allowance(0)))
                 .tasks
                 .add(consumer);
         soon.run();
     }
 
-    void forget(Task consumer) {
+    public void forget(Task consumer) {
         Lane lane = ready.get(consumer.account());
         if (lane != null && lane.tasks.remove(consumer) && lane.tasks.isEmpty()) {
             ready.remove(consumer.account());

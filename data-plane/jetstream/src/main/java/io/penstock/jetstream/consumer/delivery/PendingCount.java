@@ -1,5 +1,6 @@
-package io.penstock.jetstream.consumer;
+package io.penstock.jetstream.consumer.delivery;
 
+import io.penstock.jetstream.consumer.context.Allowance;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.storage.StreamStore;
@@ -9,7 +10,7 @@ import io.penstock.storage.StreamStore;
  * until something happens after which it has to be counted again. Nothing is delivered while a count is under way. Owned
  * by the loop.
  */
-final class PendingCount {
+public final class PendingCount {
     private static final long NOT_BEGUN = -1;
     private static final long COMPLETE = Long.MAX_VALUE;
 
@@ -24,24 +25,24 @@ final class PendingCount {
     }
 
     /** Whether a removal of this message changes the count so far. */
-    boolean covers(long sequence) {
+    public boolean covers(long sequence) {
         return sequence <= countedTo;
     }
 
     /** It has to be counted again. */
-    void forget() {
+    public void forget() {
         countedTo = NOT_BEGUN;
     }
 
     /** A message that matches was stored. */
-    void stored(ConsumerState consumer, long sequence) {
+    public void stored(ConsumerState consumer, long sequence) {
         if (covers(sequence) && sequence >= consumer.nextSequence()) {
             count++;
         }
     }
 
     /** A message that was not delivered is gone; {@code subject} is null when nobody knows it. */
-    void removed(ConsumerState consumer, long sequence, String subject) {
+    public void removed(ConsumerState consumer, long sequence, String subject) {
         boolean matches = consumer.filter().isAll()
                 || (subject != null && consumer.filter().matches(subject));
         // With last_per_subject, a message that is not the last of its subject was never counted.
@@ -58,7 +59,7 @@ final class PendingCount {
     }
 
     /** Counts on as far as the allowance goes; answers whether the count is complete. */
-    boolean advance(ConsumerState consumer, Allowance allowance) {
+    public boolean advance(ConsumerState consumer, Allowance allowance) {
         if (countedTo == NOT_BEGUN) {
             count = 0;
             countedTo = consumer.deliveredStream();
@@ -83,7 +84,7 @@ final class PendingCount {
     }
 
     /** The count, which is completed now if need be. */
-    long of(ConsumerState consumer) {
+    public long of(ConsumerState consumer) {
         if (countedTo != COMPLETE) {
             advance(consumer, new Allowance(Long.MAX_VALUE));
         }

@@ -1,4 +1,4 @@
-package io.penstock.jetstream.consumer;
+package io.penstock.jetstream.consumer.context;
 
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
@@ -16,7 +16,7 @@ import java.util.List;
  * The leader's copy of a consumer's state, which runs ahead of the log. Each change of the copy is also written as one of
  * the {@link ConsumerOps} that the log carries later. Owned by the loop.
  */
-final class ProgressWriter {
+public final class ProgressWriter {
     /** This much progress goes into the log without waiting for more. */
     private static final long URGENT_BYTES = 8 << 10;
 
@@ -31,7 +31,7 @@ final class ProgressWriter {
     /** Acknowledgements to answer once the progress of now is in the log. */
     private List<String> replies = new ArrayList<>(0);
 
-    ProgressWriter(ConsumerContext context, ConsumerState committed) {
+    public ProgressWriter(ConsumerContext context, ConsumerState committed) {
         this.context = context;
         this.tracked = context.machine().tracks(committed);
         reset(committed);
@@ -41,18 +41,18 @@ final class ProgressWriter {
      * Goes on from the log's state. The copy's deadlines are by this node's steady clock: a wall clock set wrong for a
      * moment must not hold up redeliveries once it is right again.
      */
-    void reset(ConsumerState committed) {
+    public void reset(ConsumerState committed) {
         live = committed.copy();
         live.pending().shiftDeadlines(context.loop().steady() - context.group().logTime());
         ops.clear();
     }
 
-    ConsumerState live() {
+    public ConsumerState live() {
         return live;
     }
 
     /** Notes a first delivery; answers its deadline. */
-    long deliver(long sequence, long steady) {
+    public long deliver(long sequence, long steady) {
         long deadline = steady + live.ackWait(1);
         ops.deliver(sequence - live.deliveredStream());
         live.deliver(sequence, context.loop().now(), deadline);
@@ -61,7 +61,7 @@ final class ProgressWriter {
     }
 
     /** Notes another delivery; answers its deadline. */
-    long redeliver(PendingSet.Entry entry, long steady) {
+    public long redeliver(PendingSet.Entry entry, long steady) {
         long deadline = steady + live.ackWait(entry.deliveries() + 1);
         live.redeliver(entry.streamSequence(), context.loop().now(), deadline);
         ops.redeliver(entry.streamSequence());
@@ -70,7 +70,7 @@ final class ProgressWriter {
     }
 
     /** Answers whether the message was waiting for it. */
-    boolean ack(long sequence) {
+    public boolean ack(long sequence) {
         if (!live.ack(sequence, context.loop().now())) {
             return false;
         }
@@ -79,20 +79,20 @@ final class ProgressWriter {
         return true;
     }
 
-    void ackAll(long sequence) {
+    public void ackAll(long sequence) {
         live.ackAll(sequence, context.loop().now(), _ -> {});
         ops.ackAll(sequence);
         written();
     }
 
-    void exhaust(long sequence) {
+    public void exhaust(long sequence) {
         live.exhaust(sequence);
         ops.exhaust(sequence);
         written();
     }
 
     /** Puts off a redelivery; answers the new deadline. */
-    long defer(long sequence, long nanos) {
+    public long defer(long sequence, long nanos) {
         long deadline = context.loop().steady() + nanos;
         live.defer(sequence, deadline);
         ops.defer(sequence, nanos);
@@ -101,12 +101,12 @@ final class ProgressWriter {
     }
 
     /** Tells the log alone that a message is due, so that a new leader knows. */
-    void due(long sequence) {
+    public void due(long sequence) {
         ops.defer(sequence, 0);
         written();
     }
 
-    void skipTo(long sequence) {
+    public void skipTo(long sequence) {
         ops.skip(sequence - live.deliveredStream());
         live.skipTo(sequence);
         written();
@@ -121,7 +121,7 @@ final class ProgressWriter {
     }
 
     /** Answers an acknowledgement. The answer promises that it outlives a crash, so it waits for the log. */
-    void confirm(String reply) {
+    public void confirm(String reply) {
         if (tracked) {
             replies.add(reply);
             context.shared().progress().of(this, true);
@@ -135,12 +135,12 @@ final class ProgressWriter {
     }
 
     /** What these answers would confirm did not reach the log. */
-    void dropReplies() {
+    public void dropReplies() {
         replies.clear();
     }
 
     /** Puts what was gathered into the log, or into a stream that is in memory only. */
-    void log() {
+    public void log() {
         if (ops.isEmpty() && replies.isEmpty()) {
             return;
         }
@@ -164,7 +164,7 @@ final class ProgressWriter {
     }
 
     /** Whether nothing is pending and the log's state is the same, so that the copy can be given up. */
-    boolean settled() {
+    public boolean settled() {
         ConsumerState committed = context.machine().consumer(live.name());
         return ops.isEmpty()
                 && replies.isEmpty()

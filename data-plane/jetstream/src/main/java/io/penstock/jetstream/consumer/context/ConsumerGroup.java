@@ -1,4 +1,4 @@
-package io.penstock.jetstream.consumer;
+package io.penstock.jetstream.consumer.context;
 
 import io.penstock.jetstream.group.GroupContext;
 

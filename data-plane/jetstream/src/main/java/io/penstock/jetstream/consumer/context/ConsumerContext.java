@@ -1,4 +1,4 @@
-package io.penstock.jetstream.consumer;
+package io.penstock.jetstream.consumer.context;
 
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
@@ -16,40 +16,40 @@ import java.util.function.BooleanSupplier;
  *
  * @param held whether the stream is on its way to another group, so that nothing is delivered or acknowledged
  */
-record ConsumerContext(ConsumerGroup shared, AccountContext account, StreamMachine machine, BooleanSupplier held) {
-    GroupContext group() {
+public record ConsumerContext(ConsumerGroup shared, AccountContext account, StreamMachine machine, BooleanSupplier held) {
+    public GroupContext group() {
         return shared.context();
     }
 
-    GroupLoop loop() {
+    public GroupLoop loop() {
         return group().loop();
     }
 
-    StreamStore store() {
+    public StreamStore store() {
         return machine.store();
     }
 
-    String streamName() {
+    public String streamName() {
         return machine.config().name();
     }
 
     /** Charges the account for heap that only the leader holds; a negative amount gives it back. */
-    void charge(long bytes) {
+    public void charge(long bytes) {
         account.shared().memory().charge(bytes);
     }
 
     /** Sends a message that has only a status and header lines. */
-    void status(String subject, String status, String lines) {
+    public void status(String subject, String status, String lines) {
         account.send(subject, null, Headers.status(status, lines), Headers.NONE);
     }
 
     /** Refuses a pull request for want of memory. Clients know this status as one after which they may ask again. */
-    void refusePull(String reply, ApiError reason) {
+    public void refusePull(String reply, ApiError reason) {
         status(reply, "409 Exceeded MaxWaiting - " + reason.description(), "");
     }
 
     /** Nanoseconds until a paused consumer goes on, 0 when it is not paused. */
-    long pauseRemaining(ConsumerConfig config) {
+    public long pauseRemaining(ConsumerConfig config) {
         if (config.pauseUntil() == null) {
             return 0;
         }

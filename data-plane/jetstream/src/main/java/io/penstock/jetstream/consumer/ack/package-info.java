@@ -1,0 +1,2 @@
+/** What becomes of delivered messages: acknowledgements, timeouts and redeliveries. */
+package io.penstock.jetstream.consumer.ack;
