@@ -20,5 +20,5 @@ public record ServerIdentity(
     public static final String PRODUCT = "penstock";
 
     /** Level of the JetStream API: what clients may ask for. */
-    public static final int API_LEVEL = 4;
+    public static final int API_LEVEL = 5;
 }

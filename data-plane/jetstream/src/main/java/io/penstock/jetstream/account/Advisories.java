@@ -62,7 +62,8 @@ public final class Advisories {
         return node;
     }
 
-    private static String id(Random random) {
+    /** 22 random letters and digits. */
+    public static String id(Random random) {
         StringBuilder id = new StringBuilder(22);
         for (int i = 0; i < 22; i++) {
             id.append(LETTERS.charAt(random.nextInt(LETTERS.length())));
@@ -111,6 +112,31 @@ public final class Advisories {
         send(
                 subject,
                 event("consumer_pause", stream, consumer).put("paused", paused).put("pause_until", until));
+    }
+
+    /** A client of a priority group was pinned. */
+    public void pinned(String stream, String consumer, String group, String id) {
+        String subject = subject(CONSUMER + "PINNED", stream, consumer);
+        if (!unheard(subject)) {
+            send(
+                    subject,
+                    groupEvent("consumer_group_pinned", stream, consumer, group).put("pinned_id", id));
+        }
+    }
+
+    /** @param reason admin or timeout */
+    public void unpinned(String stream, String consumer, String group, String reason) {
+        String subject = subject(CONSUMER + "UNPINNED", stream, consumer);
+        if (!unheard(subject)) {
+            send(
+                    subject,
+                    groupEvent("consumer_group_unpinned", stream, consumer, group)
+                            .put("reason", reason));
+        }
+    }
+
+    private ObjectNode groupEvent(String type, String stream, String consumer, String group) {
+        return event(type, stream, consumer).put("account", client.account()).put("group", group);
     }
 
     public void maxDeliveries(String stream, String consumer, long sequence, long deliveries) {

@@ -1,15 +1,11 @@
 package io.penstock.jetstream.account;
 
 import io.penstock.consensus.Replica;
+import io.penstock.protocol.jetstream.NatsHash;
 import io.penstock.protocol.jetstream.PeerInfo;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 
 /** Shows replicas the way the API does. */
 public final class PeerViews {
-    private static final String DIGITS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
-    private static final int SHORT_NAME = 8;
 
     private PeerViews() {}
 
@@ -27,15 +23,6 @@ public final class PeerViews {
 
     /** The short name of a node that requests and answers use for it. */
     public static String shortName(String node) {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(node.getBytes(StandardCharsets.UTF_8));
-            StringBuilder name = new StringBuilder(SHORT_NAME);
-            for (int i = 0; i < SHORT_NAME; i++) {
-                name.append(DIGITS.charAt((hash[i] & 0xff) % DIGITS.length()));
-            }
-            return name.toString();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
-        }
+        return NatsHash.of(node);
     }
 }

@@ -206,7 +206,7 @@ public final class JsApi implements ApiHandler {
                     case "DELETE" -> consumerChanges.delete(call, name, consumer);
                     case "PAUSE" -> consumerChanges.pause(call, name, consumer);
                     case "RESET" -> consumerChanges.reset(call, name, consumer);
-                    default -> throw JsError.CONSUMER_INVALID_PRIORITY_GROUP.raise();
+                    default -> consumers.unpin(call, name, consumer);
                 }
             }
             default -> throw new UnknownRequestException();

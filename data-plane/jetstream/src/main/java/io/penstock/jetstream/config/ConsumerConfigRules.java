@@ -15,6 +15,7 @@ import io.penstock.protocol.jetstream.StreamConfig;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** What a consumer's configuration must obey with regard to its stream's configuration, and its defaults. */
 public final class ConsumerConfigRules {
@@ -23,6 +24,8 @@ public final class ConsumerConfigRules {
     private static final int DEFAULT_MAX_WAITING = 512;
     private static final int DEFAULT_MAX_ACK_PENDING = 1_000;
     private static final long EPHEMERAL_THRESHOLD = 5 * SECOND;
+    private static final long DEFAULT_PRIORITY_TIMEOUT = 120 * SECOND;
+    private static final Pattern GROUP_NAME = Pattern.compile("[a-zA-Z0-9/_=-]{1,16}");
 
     private final JetStreamOptions options;
     private final JetStreamLimits limits;
@@ -111,6 +114,12 @@ public final class ConsumerConfigRules {
         if (c.priorityPolicy() == PriorityPolicy.NONE) {
             b.priorityPolicy(null);
         }
+        if (c.priorityPolicy() == PriorityPolicy.PINNED_CLIENT && c.priorityTimeout() <= 0) {
+            b.priorityTimeout(DEFAULT_PRIORITY_TIMEOUT);
+        }
+        if (c.ackPolicy() == AckPolicy.FLOW_CONTROL && !pedantic) {
+            b.flowControl(true).idleHeartbeat(SECOND);
+        }
         if (GoTime.ZERO.equals(c.pauseUntil())) {
             b.pauseUntil(null);
         }
@@ -183,10 +192,31 @@ public final class ConsumerConfigRules {
             throw JsError.CONSUMER_ACK_WAIT_NEGATIVE.raise();
         }
         if (c.ackPolicy() == AckPolicy.FLOW_CONTROL) {
-            throw JsError.CONSUMER_ACK_POLICY_INVALID.raise();
+            flowControlAcks(c);
         }
         if (!c.backoff().isEmpty() && c.maxDeliver() != -1 && c.backoff().size() > c.maxDeliver()) {
             throw JsError.CONSUMER_MAX_DELIVER_BACKOFF.raise();
+        }
+    }
+
+    private static void flowControlAcks(ConsumerConfig c) {
+        if (c.deliverSubject().isEmpty()) {
+            throw JsError.CONSUMER_ACK_FC_REQUIRES_PUSH.raise();
+        }
+        if (!c.flowControl()) {
+            throw JsError.CONSUMER_ACK_FC_REQUIRES_FC.raise();
+        }
+        if (c.idleHeartbeat() != SECOND) {
+            throw JsError.STREAM_INVALID_CONFIG.raise("flow control ack policy heartbeat needs to be 1s");
+        }
+        if (c.maxAckPending() <= 0) {
+            throw JsError.CONSUMER_ACK_FC_REQUIRES_MAX_ACK_PENDING.raise();
+        }
+        if (c.ackWait() != 0 || !c.backoff().isEmpty()) {
+            throw JsError.CONSUMER_ACK_FC_REQUIRES_NO_ACK_WAIT.raise();
+        }
+        if (c.maxDeliver() > 0) {
+            throw JsError.CONSUMER_ACK_FC_REQUIRES_NO_MAX_DELIVER.raise();
         }
     }
 
@@ -358,7 +388,13 @@ public final class ConsumerConfigRules {
             if (c.priorityGroups().isEmpty()) {
                 throw JsError.CONSUMER_PRIORITY_POLICY_WITHOUT_GROUP.raise();
             }
-            throw JsError.CONSUMER_CREATE.raise("priority groups not supported by this server");
+            for (String group : c.priorityGroups()) {
+                if (group.isEmpty()) {
+                    throw JsError.CONSUMER_EMPTY_GROUP_NAME.raise();
+                }
+                checkGroupName(group);
+            }
+            return;
         }
         if (!c.priorityGroups().isEmpty()) {
             throw JsError.CONSUMER_PRIORITY_GROUP_WITH_POLICY_NONE.raise();
@@ -366,6 +402,20 @@ public final class ConsumerConfigRules {
         if (c.priorityTimeout() > 0) {
             throw JsError.CONSUMER_PINNED_TTL_WITHOUT_PRIORITY_POLICY_NONE.raise();
         }
+    }
+
+    public static void checkGroupName(String group) {
+        if (!GROUP_NAME.matcher(group).matches()) {
+            throw JsError.CONSUMER_INVALID_GROUP_NAME.raise();
+        }
+    }
+
+    /** What in this configuration the previous release does not know; null when there is nothing. */
+    public static String newFeature(ConsumerConfig c) {
+        if (c.ackPolicy() == AckPolicy.FLOW_CONTROL) {
+            return "ack policy flow_control";
+        }
+        return c.priorityPolicy() == null ? null : "priority groups";
     }
 
     private static void sampling(String frequency) {

@@ -10,8 +10,11 @@ import io.penstock.jetstream.consumer.context.Dispatcher;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
 import io.penstock.jetstream.consumer.delivery.Delivery;
 import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.header.Headers;
+import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.GoTime;
+import io.penstock.protocol.jetstream.PriorityGroupState;
 import io.penstock.protocol.jetstream.ReplayPolicy;
 import java.util.function.Consumer;
 
@@ -108,6 +111,7 @@ public final class ConsumerLeader {
         started = false;
         idleCheck.cancel();
         delivery.stop(reason);
+        acks.stop();
         stopTimers();
         context.shared().dispatcher().forget(task);
         context.shared().progress().forget(progress);
@@ -153,7 +157,7 @@ public final class ConsumerLeader {
     void reset(ConsumerState committed) {
         progress.reset(committed);
         acks.reset();
-        delivery.forget();
+        delivery.reset();
         wake();
     }
 
@@ -166,7 +170,11 @@ public final class ConsumerLeader {
 
     /** Whether the log's state says all there is to say. */
     private boolean settled() {
-        return !paused() && config().replayPolicy() != ReplayPolicy.ORIGINAL && progress.settled();
+        return !paused() && !pinned() && config().replayPolicy() != ReplayPolicy.ORIGINAL && progress.settled();
+    }
+
+    private boolean pinned() {
+        return delivery.pin() != null && !delivery.pin().id().isEmpty();
     }
 
     private void wake() {
@@ -226,7 +234,7 @@ public final class ConsumerLeader {
         if (reply != null && parsed.kind() == AckBody.Kind.NEXT) {
             pull(reply, parsed.rest());
         } else if (reply != null) {
-            progress.confirm(reply);
+            acks.afterAll(() -> progress.confirm(reply));
         }
     }
 
@@ -236,11 +244,36 @@ public final class ConsumerLeader {
         chargeMemory();
     }
 
-    public void answerFlowControl(String subject) {
-        delivery.answerFlowControl(subject);
+    /** Under ack policy flow_control, the answer's headers acknowledge everything up to a stream sequence. */
+    public void answerFlowControl(String subject, byte[] headers) {
+        if (context.held().getAsBoolean() && config().ackPolicy() == AckPolicy.FLOW_CONTROL) {
+            return;
+        }
+        if (delivery.answerFlowControl(subject) && config().ackPolicy() == AckPolicy.FLOW_CONTROL) {
+            lastUsed = context.loop().steady();
+            acks.ackAll(Math.min(lastStream(headers), live().deliveredStream()));
+        }
     }
 
-    void logProgress() {
+    private static long lastStream(byte[] headers) {
+        try {
+            return Long.parseLong(Headers.value(headers, "Nats-Last-Stream"));
+        } catch (NumberFormatException e) {
+            return 0;
+        }
+    }
+
+    /** Lets the next pull request without an id become the pinned client. */
+    public void unpin(String group) {
+        if (delivery.pin() != null) {
+            delivery.pin().release();
+        }
+        context.account().advisories().unpinned(context.streamName(), name(), group, "admin");
+        wake();
+    }
+
+    /** Puts the progress so far into the log now. */
+    public void logProgress() {
         progress.log();
     }
 
@@ -274,6 +307,15 @@ public final class ConsumerLeader {
     /** Requests that wait. */
     public int numWaiting() {
         return delivery.numWaiting();
+    }
+
+    public PriorityGroupState priorityGroup(String group) {
+        return pinned()
+                ? new PriorityGroupState(
+                        group,
+                        delivery.pin().id(),
+                        GoTime.instant(delivery.pin().since()))
+                : PriorityGroupState.unpinned(group);
     }
 
     /** Whether somebody listens to a push consumer. */

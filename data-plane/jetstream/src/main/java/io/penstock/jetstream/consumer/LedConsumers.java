@@ -8,10 +8,10 @@ import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ConsumerGroup;
 import io.penstock.jetstream.state.StreamEvents;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.ConsumerTable;
 import io.penstock.protocol.Subjects;
-import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.ReplayPolicy;
@@ -332,7 +332,7 @@ public final class LedConsumers implements StreamEvents {
                 return true;
             }
             ConsumerConfig config = config(consumer);
-            return config != null && config.ackPolicy() != AckPolicy.NONE;
+            return config != null && ConsumerRules.takesAcks(config);
         }
 
         @Override

@@ -52,12 +52,13 @@ final class RequestIntake implements RequestHandler {
             return;
         }
         String name = Subjects.toUtf8(tokens[2]);
+        byte[] headers = Messages.headers(message);
         GroupHost host = hostOf(name);
         host.loop().execute(() -> {
             StreamLeader stream = host.account(account.name()).stream(name);
             ConsumerLeader consumer = stream == null ? null : stream.consumer(Subjects.toUtf8(tokens[3]));
             if (consumer != null) {
-                consumer.answerFlowControl(subject);
+                consumer.answerFlowControl(subject, headers);
             }
         });
     }

@@ -22,6 +22,7 @@ import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.binary.ByteWriter;
@@ -48,6 +49,7 @@ public final class ConsumerChanges {
 
     private final JetStreamOptions options;
     private final ComingHaAssets coming = new ComingHaAssets();
+    private final SourcingConsumers sourcing = new SourcingConsumers();
 
     public ConsumerChanges(JetStreamOptions options) {
         this.options = options;
@@ -83,7 +85,16 @@ public final class ConsumerChanges {
         if (asked.numReplicas() > 1 && options.clusterName().isEmpty()) {
             throw JsError.STREAM_REPLICAS_NOT_SUPPORTED.raise();
         }
-        create(call, Calls.stream(call, streamName), name, asked, request);
+        StreamLeader stream = Calls.stream(call, streamName);
+        if (!ConsumerRules.counts(asked)) {
+            SourcingConsumers.checkIdentity(call, stream.machine());
+            asked = SourcingConsumers.adapt(
+                    asked,
+                    stream.machine(),
+                    () -> freeName(stream, call.account().host().random()));
+            name = asked.name();
+        }
+        create(call, stream, name, asked, request);
     }
 
     private static void checkNames(ConsumerConfig asked, String name, boolean durableForm, boolean named) {
@@ -120,6 +131,11 @@ public final class ConsumerChanges {
         ConsumerTiers tiers = new ConsumerTiers(options, account, parent);
         ConsumerConfig config =
                 new ConsumerConfigRules(options, tiers.limits(asked), parent, request.pedantic()).check(asked);
+        String feature = ConsumerConfigRules.newFeature(config);
+        if (feature != null && !stream.group().clusterUpToDate()) {
+            throw JsError.CONSUMER_CREATE.raise(
+                    feature + " can be used once all nodes of the cluster run this release");
+        }
         String id = name.isEmpty() ? freeName(stream, account.host().random()) : name;
         if (id.getBytes(StandardCharsets.UTF_8).length > StreamConfigRules.MAX_NAME) {
             throw JsError.CONSUMER_NAME_TOO_LONG.raise(StreamConfigRules.MAX_NAME);
@@ -135,6 +151,12 @@ public final class ConsumerChanges {
                 .toBytes();
         if (exists) {
             put(call, stream, id, config, body, new AccountQuotas.Hold());
+            return;
+        }
+        if (!ConsumerRules.counts(config)) {
+            Runnable arrived = sourcing.admit(stream.machine(), limit);
+            put(call, stream, id, config, body, new AccountQuotas.Hold());
+            stream.group().afterPending(account.name(), arrived);
             return;
         }
         Consumer<ApiError> refused = error -> {
@@ -175,11 +197,11 @@ public final class ConsumerChanges {
                 Responder.refused(call, CREATED, refused);
                 return;
             }
-            ConsumerInfos.ofOne(call, CREATED, stream, id, info -> {
-                Responder.ok(call, CREATED, info);
-                stream.account().advisories().consumer("CREATED", stream.name(), id, action);
-                AuditEvents.consumer(call, action, stream.name(), config);
-            });
+            if (exists && config.sourcing()) {
+                rewind(stream, id, () -> created(call, stream, id, config, action));
+            } else {
+                created(call, stream, id, config, action);
+            }
         });
         Runnable release = reserve(stream, bytes);
         if (exists) {
@@ -191,6 +213,37 @@ public final class ConsumerChanges {
             arrived.run();
             release.run();
         });
+    }
+
+    private static void created(ApiCall call, StreamLeader stream, String id, ConsumerConfig config, String action) {
+        ConsumerInfos.ofOne(call, CREATED, stream, id, info -> {
+            byte[] headers = ConsumerRules.counts(config) ? Headers.NONE : SourcingConsumers.identity(stream.machine());
+            Responder.ok(call, CREATED, headers, info);
+            stream.account().advisories().consumer("CREATED", stream.name(), id, action);
+            AuditEvents.consumer(call, action, stream.name(), config);
+        });
+    }
+
+    /** Sets a sourcing consumer back to its ack floor. */
+    private static void rewind(StreamLeader stream, String name, Runnable then) {
+        ConsumerLeader consumer = stream.consumer(name);
+        if (consumer == null) {
+            then.run();
+        } else {
+            proposeReset(stream, consumer, 0, _ -> then.run());
+        }
+    }
+
+    /** @param sequence 0 for the one behind the ack floor */
+    private static void proposeReset(StreamLeader stream, ConsumerLeader consumer, long sequence, Waiter waiter) {
+        // The floor clients see is the leader's, which may be ahead of the log.
+        long target = sequence > 0 ? sequence : consumer.live().ackFloorStream() + 1;
+        // Acknowledgements that come after the reset in the log would be ignored, and a work queue would keep their
+        // messages.
+        consumer.logProgress();
+        byte[] body =
+                new ByteWriter(24).varint(consumer.live().id()).varint(target).toBytes();
+        DeferredCleanup.propose(stream.group(), stream.machine(), RecordType.CONSUMER_RESET, body, waiter);
     }
 
     /** By how much the stream's memory grows with this consumer, or with this update of it. */
@@ -303,18 +356,17 @@ public final class ConsumerChanges {
         if (request.seq() > 0) {
             checkReset(stream, consumer.config(), request.seq());
         }
-        // The floor clients see is the leader's, which may be ahead of the log.
-        long target = request.seq() > 0 ? request.seq() : consumer.live().ackFloorStream() + 1;
-        byte[] body =
-                new ByteWriter(24).varint(consumer.live().id()).varint(target).toBytes();
         ConsumerConfig config = consumer.config();
-        DeferredCleanup.propose(stream.group(), stream.machine(), RecordType.CONSUMER_RESET, body, result -> {
+        proposeReset(stream, consumer, request.seq(), result -> {
             if (!(result instanceof ApplyResult.Count sequence)) {
                 Responder.error(call, RESET, JsError.CONSUMER_NOT_FOUND.of());
                 return;
             }
             ConsumerInfos.ofOne(call, RESET, stream, name, info -> {
-                Responder.ok(call, RESET, info.put("reset_seq", sequence.value()));
+                byte[] headers = SourcingConsumers.asksForIdentity(call)
+                        ? SourcingConsumers.identity(stream.machine())
+                        : Headers.NONE;
+                Responder.ok(call, RESET, headers, info.put("reset_seq", sequence.value()));
                 AuditEvents.consumer(call, "update", streamName, config);
             });
         });

@@ -1,8 +1,8 @@
 package io.penstock.jetstream.api.consumer;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.request.ConsumerViews;
+import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.consumer.ConsumerLeader;
 import io.penstock.jetstream.consumer.context.Allowance;
 import io.penstock.jetstream.host.ApiCall;

@@ -7,6 +7,7 @@ import io.penstock.jetstream.api.request.Pages;
 import io.penstock.jetstream.api.request.Requests;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.api.request.Views;
+import io.penstock.jetstream.config.ConsumerConfigRules;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.consumer.ConsumerLeader;
 import io.penstock.jetstream.host.ApiCall;
@@ -17,6 +18,7 @@ import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.InvalidJsonException;
+import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import java.util.List;
 
@@ -34,8 +36,8 @@ public final class ConsumerRequests {
     public void names(ApiCall call, String stream) throws InvalidJsonException {
         Requests.Paged request = Calls.optional(call, Requests.Paged.class, options.strict());
         ConsumerTable all = Calls.stream(call, stream).machine().consumerTable();
-        int from = Pages.from(request.offset(), all.size());
-        ObjectNode fields = Pages.page(all.size(), from, Views.NAMES_PAGE);
+        int from = Pages.from(request.offset(), all.listed());
+        ObjectNode fields = Pages.page(all.listed(), from, Views.NAMES_PAGE);
         ArrayNode names = fields.putArray("consumers");
         all.page(from, Views.NAMES_PAGE).forEach(c -> names.add(c.name()));
         Responder.ok(call, "consumer_names_response", fields);
@@ -45,8 +47,8 @@ public final class ConsumerRequests {
         Requests.Paged request = Calls.optional(call, Requests.Paged.class, options.strict());
         StreamLeader owner = Calls.stream(call, stream);
         ConsumerTable all = owner.machine().consumerTable();
-        int from = Pages.from(request.offset(), all.size());
-        ObjectNode fields = Pages.page(all.size(), from, Views.LIST_PAGE);
+        int from = Pages.from(request.offset(), all.listed());
+        ObjectNode fields = Pages.page(all.listed(), from, Views.LIST_PAGE);
         List<String> names = all.page(from, Views.LIST_PAGE).stream()
                 .map(ConsumerState::name)
                 .toList();
@@ -59,6 +61,20 @@ public final class ConsumerRequests {
     public void info(ApiCall call, String stream, String name) {
         Calls.expectEmpty(call);
         ConsumerInfos.ofOne(call, SHOWN, Calls.stream(call, stream), name, info -> Responder.ok(call, SHOWN, info));
+    }
+
+    public void unpin(ApiCall call, String streamName, String name) throws InvalidJsonException {
+        String group = JetStreamJson.readOne(call.body(), Requests.Unpin.class).group();
+        if (group == null || group.isEmpty()) {
+            throw new InvalidJsonException("consumer group not specified");
+        }
+        ConsumerConfigRules.checkGroupName(group);
+        ConsumerLeader consumer = consumer(Calls.stream(call, streamName), name);
+        if (!consumer.config().priorityGroups().contains(group)) {
+            throw JsError.CONSUMER_INVALID_PRIORITY_GROUP.raise();
+        }
+        consumer.unpin(group);
+        Responder.ok(call, "consumer_unpin_response", JetStreamJson.object());
     }
 
     public static ConsumerLeader consumer(StreamLeader stream, String name) {

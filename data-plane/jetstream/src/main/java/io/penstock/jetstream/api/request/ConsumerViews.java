@@ -3,14 +3,17 @@ package io.penstock.jetstream.api.request;
 import io.penstock.jetstream.consumer.ConsumerLeader;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.ConsumerInfo;
 import io.penstock.protocol.jetstream.GoTime;
+import io.penstock.protocol.jetstream.PriorityGroupState;
 import io.penstock.protocol.jetstream.SequenceInfo;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 
 /** Shows consumers the way the API does. */
@@ -46,7 +49,17 @@ public final class ConsumerViews {
                 led != null && led.pushBound(),
                 led != null && led.paused(),
                 led == null ? 0 : led.pauseRemaining(),
-                GoTime.instant(group.loop().now()));
+                GoTime.instant(group.loop().now()),
+                priorityGroups(consumer.config(), led));
+    }
+
+    /** As in nats-server, only the first group is shown, and all groups share one pin. */
+    private static List<PriorityGroupState> priorityGroups(ConsumerConfig config, ConsumerLeader led) {
+        if (config.priorityGroups().isEmpty()) {
+            return List.of();
+        }
+        String group = config.priorityGroups().getFirst();
+        return List.of(led == null ? PriorityGroupState.unpinned(group) : led.priorityGroup(group));
     }
 
     /** Never with more replicas than the stream has, which may have had more when the consumer was made. */
@@ -66,7 +79,7 @@ public final class ConsumerViews {
     /** The level a consumer asks of a server changes as it is paused and resumed. */
     private static Map<String, String> withLevel(ConsumerConfig config) {
         Map<String, String> all = Views.withVersion(config.metadata());
-        all.put("_nats.req.level", config.pauseUntil() == null ? "0" : "1");
+        all.put("_nats.req.level", ConsumerRules.requiredLevel(config));
         return all;
     }
 }

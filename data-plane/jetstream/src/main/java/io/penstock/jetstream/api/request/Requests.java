@@ -41,5 +41,7 @@ public final class Requests {
 
     public record Pause(@JsonProperty("pause_until") Instant pauseUntil) {}
 
+    public record Unpin(@JsonProperty("group") String group) {}
+
     public record Reset(@JsonProperty("seq") long seq) {}
 }

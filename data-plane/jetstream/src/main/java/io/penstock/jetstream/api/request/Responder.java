@@ -27,6 +27,11 @@ public final class Responder {
         send(call, null, answer(type, null, fields));
     }
 
+    /** A successful answer with a header block. */
+    public static void ok(ApiCall call, String type, byte[] headers, ObjectNode fields) {
+        send(call, null, headers, answer(type, null, fields));
+    }
+
     /** The bytes of a successful answer. Any thread. */
     public static byte[] encode(String type, ObjectNode fields) {
         return answer(type, null, fields);
@@ -112,9 +117,13 @@ public final class Responder {
     }
 
     private static void send(ApiCall call, ApiError error, byte[] bytes) {
+        send(call, error, Headers.NONE, bytes);
+    }
+
+    private static void send(ApiCall call, ApiError error, byte[] headers, byte[] bytes) {
         call.account().context().shared().countApi(error != null);
         if (call.reply() != null) {
-            call.account().send(call.reply(), null, Headers.NONE, bytes);
+            call.account().send(call.reply(), null, headers, bytes);
         }
         GroupHost host = call.account().host();
         host.options().latencies().apiRequest().record(host.loop().steady() - call.heard());

@@ -23,6 +23,7 @@ public final class AckProcessor {
     private final Runnable wake;
     private final RedeliveryQueue redeliveries = new RedeliveryQueue();
     private final AckDeadlines deadlines;
+    private final CumulativeAcks cumulative;
 
     /** From this sequence on, pending messages may have been purged; 0 when none may. */
     private long purgedFrom;
@@ -32,6 +33,7 @@ public final class AckProcessor {
         this.context = context;
         this.progress = progress;
         this.wake = wake;
+        this.cumulative = new CumulativeAcks(context, progress, wake);
         this.deadlines = new AckDeadlines(context, progress, this::overdue);
     }
 
@@ -42,6 +44,12 @@ public final class AckProcessor {
     /** The leader's copy was replaced. */
     public void reset() {
         redeliveries.clear();
+        cumulative.drop();
+    }
+
+    /** The consumer stops here. */
+    public void stop() {
+        cumulative.drop();
     }
 
     // --- acknowledgements -----------------------------------------------------------------------------------------
@@ -65,11 +73,22 @@ public final class AckProcessor {
     private void ack(long sequence) {
         AckSampler.report(context, progress.live(), sequence);
         if (progress.live().config().ackPolicy() == AckPolicy.ALL) {
-            progress.ackAll(sequence);
-        } else if (!progress.ack(sequence)) {
-            return;
+            ackAll(sequence);
+        } else if (progress.ack(sequence)) {
+            wake.run();
         }
-        wake.run();
+    }
+
+    /** Acknowledges a message that was delivered, and all before it. */
+    public void ackAll(long sequence) {
+        if (sequence > 0) {
+            cumulative.ack(sequence);
+        }
+    }
+
+    /** Runs an action when the leader's copy has all acknowledgements so far. */
+    public void afterAll(Runnable action) {
+        cumulative.afterAll(action);
     }
 
     private void nak(AckSubject ack, long delayNanos) {
@@ -112,6 +131,9 @@ public final class AckProcessor {
     // --- redeliveries ---------------------------------------------------------------------------------------------
 
     private void overdue(long sequence) {
+        if (cumulative.covers(sequence)) {
+            return;
+        }
         PendingSet.Entry entry = pending().get(sequence);
         if (progress.live().exhausts(entry.deliveries())) {
             giveUp(entry);

@@ -16,7 +16,8 @@ import java.util.function.BooleanSupplier;
  *
  * @param held whether the stream is on its way to another group, so that nothing is delivered or acknowledged
  */
-public record ConsumerContext(ConsumerGroup shared, AccountContext account, StreamMachine machine, BooleanSupplier held) {
+public record ConsumerContext(
+        ConsumerGroup shared, AccountContext account, StreamMachine machine, BooleanSupplier held) {
     public GroupContext group() {
         return shared.context();
     }

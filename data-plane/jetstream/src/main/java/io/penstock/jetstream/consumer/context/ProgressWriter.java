@@ -28,8 +28,8 @@ public final class ProgressWriter {
 
     private ConsumerState live;
 
-    /** Acknowledgements to answer once the progress of now is in the log. */
-    private List<String> replies = new ArrayList<>(0);
+    /** What runs once the progress of now is in the log. */
+    private List<Runnable> waiting = new ArrayList<>(0);
 
     public ProgressWriter(ConsumerContext context, ConsumerState committed) {
         this.context = context;
@@ -122,30 +122,31 @@ public final class ProgressWriter {
 
     /** Answers an acknowledgement. The answer promises that it outlives a crash, so it waits for the log. */
     public void confirm(String reply) {
-        if (tracked) {
-            replies.add(reply);
-            context.shared().progress().of(this, true);
-        } else {
-            answer(reply);
-        }
+        afterLogged(() -> context.account().send(reply, null, Headers.NONE, Headers.NONE));
     }
 
-    private void answer(String reply) {
-        context.account().send(reply, null, Headers.NONE, Headers.NONE);
+    /** Runs an action once the progress of now is in the log, and never if it does not get there. */
+    public void afterLogged(Runnable action) {
+        if (tracked) {
+            waiting.add(action);
+            context.shared().progress().of(this, true);
+        } else {
+            action.run();
+        }
     }
 
     /** What these answers would confirm did not reach the log. */
     public void dropReplies() {
-        replies.clear();
+        waiting.clear();
     }
 
     /** Puts what was gathered into the log, or into a stream that is in memory only. */
     public void log() {
-        if (ops.isEmpty() && replies.isEmpty()) {
+        if (ops.isEmpty() && waiting.isEmpty()) {
             return;
         }
-        List<String> confirmed = replies;
-        replies = new ArrayList<>(0);
+        List<Runnable> confirmed = waiting;
+        waiting = new ArrayList<>(0);
         byte[] gathered = ops.take();
         ByteWriter body = new ByteWriter(gathered.length + 15);
         body.varint(live.id()).varint(live.epoch()).raw(gathered, 0, gathered.length);
@@ -153,12 +154,12 @@ public final class ProgressWriter {
         if (machine.isVolatile()) {
             machine.consumerOps(new ByteReader(body.toBytes()), context.loop().now());
             context.group().streams().storedBytes().changed(machine);
-            confirmed.forEach(this::answer);
+            confirmed.forEach(Runnable::run);
             return;
         }
         context.group().propose(RecordType.CONSUMER_OPS, machine.id(), body.toBytes(), result -> {
             if (!(result instanceof ApplyResult.Refused)) {
-                confirmed.forEach(this::answer);
+                confirmed.forEach(Runnable::run);
             }
         });
     }
@@ -167,7 +168,7 @@ public final class ProgressWriter {
     public boolean settled() {
         ConsumerState committed = context.machine().consumer(live.name());
         return ops.isEmpty()
-                && replies.isEmpty()
+                && waiting.isEmpty()
                 && live.pending().isEmpty()
                 && committed.pending().isEmpty()
                 && committed.deliveredStream() == live.deliveredStream()

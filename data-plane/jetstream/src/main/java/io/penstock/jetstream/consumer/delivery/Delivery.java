@@ -88,14 +88,26 @@ public final class Delivery {
 
     public void reconfigured(ConsumerConfig before) {
         forget();
+        if (pulls != null && before.priorityPolicy() != config().priorityPolicy()) {
+            pulls.policyChanged();
+        }
+
         if (push != null && !before.deliverSubject().equals(config().deliverSubject())) {
             push.stop();
             startPush();
         }
     }
 
+    /** The consumer was set back, or went back to the log's state. */
+    public void reset() {
+        forget();
+        if (push != null) {
+            push.forgetWindow();
+        }
+    }
+
     /** The filter or the position changed. */
-    public void forget() {
+    private void forget() {
         undelivered.forget();
         cursor.forget();
     }
@@ -219,15 +231,19 @@ public final class Delivery {
             push.sent(size, now);
             return true;
         }
-        for (PullWaiter waiter = pulls.next(size, now); waiter != null; waiter = pulls.next(size, now)) {
-            if (out.deliver(context.account(), waiter.reply())) {
+        long backlog = numPending() + (again == null ? 0 : 1);
+        for (PullWaiter waiter = pulls.next(size, backlog, now);
+                waiter != null;
+                waiter = pulls.next(size, backlog, now)) {
+            if (out.pinned(pulls.pin().id()).deliver(context.account(), waiter.reply())) {
                 delivered(message, again, now);
                 pulls.sent(waiter, size, now);
                 return true;
             }
-            pulls.gone(waiter);
+            pulls.gone();
         }
-        return false;
+        // The requests that are left stand by, so for them there is no message.
+        return config().priorityPolicy() != null && atEnd();
     }
 
     private void delivered(StoredMessage message, PendingSet.Entry again, long now) {
@@ -269,10 +285,8 @@ public final class Delivery {
                 : Long.MAX_VALUE;
     }
 
-    public void answerFlowControl(String subject) {
-        if (push != null) {
-            push.answered(subject);
-        }
+    public boolean answerFlowControl(String subject) {
+        return push != null && push.answered(subject);
     }
 
     /** Until when a receiver was there: now, the time at which the last one left, or {@link Long#MIN_VALUE}. */
@@ -294,6 +308,11 @@ public final class Delivery {
     /** Whether a request waits or somebody listens; requests whose sender has left count until they are dropped. */
     public boolean inUse() {
         return pushBound() || (pulls != null && !pulls.isEmpty());
+    }
+
+    /** Null unless the consumer is active and takes pull requests. */
+    public Pin pin() {
+        return pulls == null ? null : pulls.pin();
     }
 
     public boolean pushBound() {

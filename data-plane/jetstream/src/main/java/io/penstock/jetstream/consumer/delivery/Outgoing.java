@@ -42,6 +42,13 @@ record Outgoing(String subject, String reply, byte[] headers, byte[] payload) {
                         + consumer.deliveredStream() + "\r\n" + moreLines);
     }
 
+    /** The same message for a pinned client; {@code id} is empty when there is none. */
+    Outgoing pinned(String id) {
+        return id.isEmpty()
+                ? this
+                : new Outgoing(subject, reply, Headers.append(headers, "Nats-Pin-Id: " + id + "\r\n"), payload);
+    }
+
     /** Hands it to the subscribers of {@code route}; answers whether there were any. */
     boolean deliver(AccountContext account, String route) {
         return account.deliver(route, subject, reply, headers, payload);

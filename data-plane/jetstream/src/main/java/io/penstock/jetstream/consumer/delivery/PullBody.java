@@ -34,6 +34,11 @@ final class PullBody {
         }
     }
 
+    /** Whether a body is JSON. Only such a request has to name a priority group. */
+    static boolean isJson(byte[] body) {
+        return new String(body, StandardCharsets.UTF_8).strip().startsWith("{");
+    }
+
     private static PullRequest batch(int count) {
         return new PullRequest(0, count, 0, false, 0, "", 0, 0, "", 0);
     }

@@ -8,9 +8,8 @@ import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.InvalidJsonException;
+import io.penstock.protocol.jetstream.PriorityPolicy;
 import io.penstock.protocol.jetstream.PullRequest;
-import java.util.ArrayDeque;
-import java.util.Iterator;
 import java.util.function.LongSupplier;
 
 /**
@@ -19,7 +18,7 @@ import java.util.function.LongSupplier;
  */
 final class PullQueue {
     /** Heap of a request beside its reply subject. */
-    private static final int WAITER_BYTES = 112;
+    private static final int WAITER_BYTES = 144;
 
     private final ConsumerContext context;
     private final ProgressWriter progress;
@@ -27,7 +26,12 @@ final class PullQueue {
     private final Runnable wake;
     private final AccountContext account;
     private final GroupLoop loop;
-    private final ArrayDeque<PullWaiter> waiting = new ArrayDeque<>(2);
+    private final Waiters waiting = new Waiters();
+    private final Pin pin;
+
+    /** Whether the request that {@link #next} answered has just been pinned. */
+    private boolean newlyPinned;
+
     private GroupLoop.Timer timer;
     private long timerAt = Long.MAX_VALUE;
     private long lastActive = Long.MIN_VALUE;
@@ -45,6 +49,7 @@ final class PullQueue {
         this.wake = wake;
         this.account = context.account();
         this.loop = context.loop();
+        this.pin = new Pin(context, progress, wake);
     }
 
     // --- requests -------------------------------------------------------------------------------------------------
@@ -59,6 +64,9 @@ final class PullQueue {
             return;
         }
         String refusal = refusal(request);
+        if (refusal == null && progress.live().config().priorityPolicy() != null && PullBody.isJson(body)) {
+            refusal = joinGroup(request);
+        }
         if (refusal != null) {
             status(reply, refusal, "");
             return;
@@ -80,11 +88,12 @@ final class PullQueue {
         lastActive = now;
         // A negative duration has run out already.
         long expires = request.expires() == 0 ? 0 : Math.max(1, now + Math.min(request.expires(), GoTime.LONGEST_WAIT));
-        PullWaiter waiter = new PullWaiter(
-                reply, request.batch(), request.maxBytes(), request.noWait(), expires, request.idleHeartbeat(), now);
+        PullWaiter waiter = new PullWaiter(reply, request, priority(request), expires, now);
         waiting.add(waiter);
         anyImpatient |= waiter.noWait();
-        longestReply = Math.max(longestReply, reply.length());
+        longestReply = Math.max(
+                longestReply,
+                reply.length() + request.group().length() + request.id().length());
         schedule(waiter.nextTime());
         wake.run();
     }
@@ -124,16 +133,51 @@ final class PullQueue {
         if (config.maxBytes() > 0 && request.maxBytes() > config.maxBytes()) {
             return "409 Exceeded MaxRequestMaxBytes of " + config.maxBytes();
         }
-        if (request.minPending() != 0 || request.minAckPending() != 0) {
+        if ((request.minPending() != 0 || request.minAckPending() != 0)
+                && config.priorityPolicy() != PriorityPolicy.OVERFLOW) {
             return "400 Bad Request - Not a Overflow Priority consumer";
         }
-        if (!request.id().isEmpty()) {
+        if (!request.id().isEmpty() && config.priorityPolicy() != PriorityPolicy.PINNED_CLIENT) {
             return "400 Bad Request - Not a Pinned Client Priority consumer";
         }
         if (request.priority() < 0 || request.priority() > 9) {
             return "400 Bad Request - Priority must be between 0 and 9";
         }
         return null;
+    }
+
+    /** Checks a request's priority group and renews its pin; answers the status that refuses it, or null. */
+    private String joinGroup(PullRequest request) {
+        if (request.group().isEmpty()) {
+            return "400 Bad Request - Priority Group missing";
+        }
+        if (!progress.live().config().priorityGroups().contains(request.group())) {
+            return "400 Bad Request - Invalid Priority Group";
+        }
+        if (pin.id().isEmpty() || request.id().isEmpty()) {
+            return null;
+        }
+        if (!request.id().equals(pin.id())) {
+            return "423 Nats-Pin-Id mismatch";
+        }
+        pin.renew(request.group());
+        return null;
+    }
+
+    private int priority(PullRequest request) {
+        if (progress.live().config().priorityPolicy() != PriorityPolicy.PRIORITIZED) {
+            return 0;
+        }
+        return request.group().isEmpty() ? Waiters.LAST_PRIORITY : request.priority();
+    }
+
+    /** An update changed the priority policy. */
+    void policyChanged() {
+        pin.release();
+    }
+
+    Pin pin() {
+        return pin;
     }
 
     // --- serving --------------------------------------------------------------------------------------------------
@@ -146,25 +190,57 @@ final class PullQueue {
         return waiting.size();
     }
 
-    /** The request that a message of this size goes to, or null; requests that cannot take it any more are told. */
-    PullWaiter next(long size, long now) {
-        for (PullWaiter first = waiting.peek(); first != null; first = waiting.peek()) {
+    /**
+     * The request that a message of this size goes to, or null; requests that cannot take it any more are told.
+     *
+     * @param pending the undelivered messages, with this one
+     */
+    PullWaiter next(long size, long pending, long now) {
+        PriorityPolicy policy = progress.live().config().priorityPolicy();
+        newlyPinned = false;
+        int passed = 0;
+        while (passed < waiting.size()) {
+            PullWaiter first = waiting.first();
             if (first.expired(now)) {
-                waiting.remove();
+                waiting.removeFirst();
                 timedOut(first);
+            } else if (policy == PriorityPolicy.PINNED_CLIENT
+                    && !first.pinId().isEmpty()
+                    && !first.pinId().equals(pin.id())) {
+                waiting.removeFirst();
+                status(first.reply(), "423 Nats-Wrong-Pin-Id", left(first));
+            } else if (policy != null && standsBy(policy, first, pending)) {
+                waiting.passOver();
+                passed++;
             } else if (!first.fits(size)) {
-                waiting.remove();
+                waiting.removeFirst();
                 status(first.reply(), "409 Message Size Exceeds MaxBytes", left(first));
             } else {
+                if (policy == PriorityPolicy.PINNED_CLIENT
+                        && pin.id().isEmpty()
+                        && !first.group().isEmpty()) {
+                    first.pin(pin.assign(first.group()));
+                    newlyPinned = true;
+                }
                 return first;
             }
         }
         return null;
     }
 
-    /** The message went to this request, the first. */
+    /** Whether the policy keeps messages from this request for now. */
+    private boolean standsBy(PriorityPolicy policy, PullWaiter waiter, long pending) {
+        return switch (policy) {
+            case PINNED_CLIENT -> !waiter.pinId().equals(pin.id());
+            case OVERFLOW ->
+                !waiter.overflows(pending, progress.live().pending().size());
+            case PRIORITIZED, NONE -> false;
+        };
+    }
+
+    /** The message went to the request that {@link #next} answered. */
     void sent(PullWaiter waiter, long size, long now) {
-        waiting.remove();
+        waiting.removeFirst();
         waiter.sent(size, now);
         if (!waiter.done()) {
             waiting.add(waiter);
@@ -173,9 +249,12 @@ final class PullQueue {
         }
     }
 
-    /** Nobody listens to this request any more, the first. */
-    void gone(PullWaiter waiter) {
-        waiting.remove(waiter);
+    /** Nobody listens any more to the request that {@link #next} answered. */
+    void gone() {
+        waiting.removeFirst();
+        if (newlyPinned) {
+            pin.release();
+        }
     }
 
     /** There is nothing more to hand out now: requests that do not want to wait are told. */
@@ -184,16 +263,15 @@ final class PullQueue {
             return;
         }
         anyImpatient = false;
-        for (Iterator<PullWaiter> it = waiting.iterator(); it.hasNext(); ) {
-            PullWaiter waiter = it.next();
+        waiting.removeIf(waiter -> {
             if (waiter.noWait() && (!waiter.expires() || waiter.delivered() > 0)) {
-                it.remove();
                 lastActive = loop.steady();
                 status(waiter.reply(), "404 No Messages", "");
-            } else {
-                anyImpatient |= waiter.noWait();
+                return true;
             }
-        }
+            anyImpatient |= waiter.noWait();
+            return false;
+        });
     }
 
     private void timedOut(PullWaiter waiter) {
@@ -262,6 +340,7 @@ final class PullQueue {
     void close(String reason) {
         waiting.forEach(waiter -> status(waiter.reply(), "409 " + reason, ""));
         waiting.clear();
+        pin.release();
         if (timer != null) {
             timer.cancel();
             timer = null;

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.consumer.delivery;
 
 import io.penstock.protocol.jetstream.GoTime;
+import io.penstock.protocol.jetstream.PullRequest;
 
 /** A pull request that waits for messages. Owned by the loop. */
 final class PullWaiter {
@@ -12,6 +13,11 @@ final class PullWaiter {
     private final boolean noWait;
     private final long heartbeat;
     private final boolean limitsBytes;
+    private final String group;
+    private final int priority;
+    private final long minPending;
+    private final long minAckPending;
+    private String pinId;
     private int left;
     private long bytesLeft;
     private int delivered;
@@ -20,23 +26,53 @@ final class PullWaiter {
     /**
      * A request.
      *
-     * @param maxBytes most bytes to send, 0 for no limit
-     * @param expires nanoseconds since the epoch, 0 for never
-     * @param heartbeat pause between heartbeats in nanoseconds, 0 or less for none
+     * @param expires by the steady clock, 0 for never
+     * @param priority the lower, the sooner it is served
      */
-    PullWaiter(String reply, int batch, long maxBytes, boolean noWait, long expires, long heartbeat, long now) {
+    PullWaiter(String reply, PullRequest request, int priority, long expires, long now) {
         this.reply = reply;
-        this.left = batch;
-        this.bytesLeft = maxBytes;
-        this.limitsBytes = maxBytes > 0;
-        this.noWait = noWait;
+        this.left = request.batch();
+        this.bytesLeft = request.maxBytes();
+        this.limitsBytes = request.maxBytes() > 0;
+        this.noWait = request.noWait();
         this.expires = expires;
+        this.group = request.group();
+        this.priority = priority;
+        this.minPending = request.minPending();
+        this.minAckPending = request.minAckPending();
+        this.pinId = request.id();
+        long heartbeat = request.idleHeartbeat();
         this.heartbeat = heartbeat <= 0 ? 0 : Math.clamp(heartbeat, SHORTEST_HEARTBEAT, GoTime.LONGEST_WAIT);
         this.nextHeartbeat = this.heartbeat == 0 ? Long.MAX_VALUE : now + this.heartbeat;
     }
 
     String reply() {
         return reply;
+    }
+
+    /** Empty when the request names none. */
+    String group() {
+        return group;
+    }
+
+    int priority() {
+        return priority;
+    }
+
+    /** Empty when the request has none. */
+    String pinId() {
+        return pinId;
+    }
+
+    void pin(String id) {
+        pinId = id;
+    }
+
+    /** Whether the consumer is as far behind as this request asks under priority policy overflow. */
+    boolean overflows(long pending, long ackPending) {
+        return (minPending <= 0 && minAckPending <= 0)
+                || (minPending > 0 && pending >= minPending)
+                || (minAckPending > 0 && ackPending >= minAckPending);
     }
 
     boolean noWait() {

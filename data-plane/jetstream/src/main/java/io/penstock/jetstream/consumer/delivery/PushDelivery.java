@@ -5,8 +5,10 @@ import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
+import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 
 /**
@@ -18,6 +20,10 @@ import io.penstock.protocol.jetstream.ConsumerConfig;
  */
 final class PushDelivery {
     private static final long WINDOW_LIMIT = 32L << 20;
+
+    /** A mirror or source holds a whole window in memory until its log has it. */
+    private static final long SOURCING_WINDOW_LIMIT = 8L << 20;
+
     private static final String TOKEN_LETTERS = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
 
     private final ConsumerContext context;
@@ -95,7 +101,11 @@ final class PushDelivery {
     void lostInterest() {
         active = false;
         inactiveSince = context.loop().steady();
-        // What was on its way to whoever left will not be answered for.
+        forgetWindow();
+    }
+
+    /** What is on its way will not be answered for: the receiver left, or the consumer was set back. */
+    void forgetWindow() {
         onTheirWay = 0;
         requestSubject = "";
         requestCovers = 0;
@@ -134,9 +144,18 @@ final class PushDelivery {
             return;
         }
         onTheirWay += size;
-        if (requestSubject.isEmpty() && onTheirWay > window / 2) {
+        if (requestSubject.isEmpty()
+                && (onTheirWay > window / 2
+                        || awaitsAcks(progress.live().config().maxAckPending()))) {
             requestAnswer();
         }
+    }
+
+    /** Whether answers to flow control acknowledge, and at least so many messages wait for that. */
+    private boolean awaitsAcks(int least) {
+        ConsumerState live = progress.live();
+        return live.config().ackPolicy() == AckPolicy.FLOW_CONTROL
+                && live.pending().size() >= least;
     }
 
     private void requestAnswer() {
@@ -149,16 +168,19 @@ final class PushDelivery {
         account.send(subject, requestSubject, Headers.status("100 FlowControl Request", ""), Headers.NONE);
     }
 
-    /** The receiver has dealt with what was sent before the request. */
-    void answered(String answerSubject) {
+    /** The receiver has dealt with what was sent before the request. Answers false when no such request is open. */
+    boolean answered(String answerSubject) {
         if (!answerSubject.equals(requestSubject)) {
-            return;
+            return false;
         }
-        window = Math.min(window * 2, WINDOW_LIMIT);
+        ConsumerConfig config = progress.live().config();
+        boolean sourcing = config.sourcing() || config.ackPolicy() == AckPolicy.FLOW_CONTROL;
+        window = Math.min(window * 2, sourcing ? SOURCING_WINDOW_LIMIT : WINDOW_LIMIT);
         onTheirWay = Math.max(0, onTheirWay - requestCovers);
         requestSubject = "";
         requestCovers = 0;
         wake.run();
+        return true;
     }
 
     private void heartbeat() {
@@ -172,6 +194,9 @@ final class PushDelivery {
             if (active) {
                 String stalled = requestSubject.isEmpty() ? "" : "Nats-Consumer-Stalled: " + requestSubject + "\r\n";
                 account.send(subject, null, Outgoing.idleHeartbeat(progress.live(), stalled), Headers.NONE);
+                if (requestSubject.isEmpty() && awaitsAcks(1)) {
+                    requestAnswer();
+                }
             }
         }
         heartbeatTimer = context.loop().schedule(Math.max(1, due - now), this::heartbeat);

@@ -30,6 +30,9 @@ final class CompactConfig {
                 + text(config.deliverGroup())
                 + 24 * config.backoff().size();
         bytes += PATTERN_BYTES + text(config.filterSubject());
+        for (String group : config.priorityGroups()) {
+            bytes += text(group);
+        }
         for (String subject : config.filterSubjects()) {
             bytes += PATTERN_BYTES + text(subject);
         }

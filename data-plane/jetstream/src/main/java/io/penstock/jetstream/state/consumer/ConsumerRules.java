@@ -35,8 +35,21 @@ public final class ConsumerRules {
     }
 
     /** Whether a consumer counts towards limits of consumers: direct and sourcing ones do not. */
-    static boolean counts(ConsumerConfig consumer) {
+    public static boolean counts(ConsumerConfig consumer) {
         return !consumer.direct() && !consumer.sourcing();
+    }
+
+    /** Whether a consumer listens on ack subjects. Under ack policy flow_control, the answers to flow control acknowledge. */
+    public static boolean takesAcks(ConsumerConfig consumer) {
+        return consumer.ackPolicy() == AckPolicy.EXPLICIT || consumer.ackPolicy() == AckPolicy.ALL;
+    }
+
+    /** The API level that a server needs for this consumer. */
+    public static String requiredLevel(ConsumerConfig config) {
+        if (config.ackPolicy() == AckPolicy.FLOW_CONTROL) {
+            return "4";
+        }
+        return config.pauseUntil() == null && config.priorityPolicy() == null ? "0" : "1";
     }
 
     /** Checks a request that would create a consumer. */
@@ -55,7 +68,7 @@ public final class ConsumerRules {
         if (stream.retention() != RetentionPolicy.WORKQUEUE) {
             return;
         }
-        if (config.ackPolicy() != AckPolicy.EXPLICIT) {
+        if (config.ackPolicy() != AckPolicy.EXPLICIT && config.ackPolicy() != AckPolicy.FLOW_CONTROL) {
             throw JsError.CONSUMER_WQ_REQUIRES_EXPLICIT_ACK.raise();
         }
         if (config.deliverPolicy() != DeliverPolicy.ALL) {
@@ -93,7 +106,7 @@ public final class ConsumerRules {
     /** The configuration with the API level that it requires in its metadata. */
     public static ConsumerConfig withRequiredLevel(ConsumerConfig config) {
         Map<String, String> metadata = new HashMap<>(config.metadata());
-        metadata.put(REQUIRED_LEVEL, config.pauseUntil() == null ? "0" : "1");
+        metadata.put(REQUIRED_LEVEL, requiredLevel(config));
         return config.toBuilder().metadata(metadata).build();
     }
 
@@ -111,7 +124,8 @@ public final class ConsumerRules {
         if (action == ConsumerAction.CREATE) {
             throw JsError.CONSUMER_ALREADY_EXISTS.raise();
         }
-        if (stream.retention() == RetentionPolicy.WORKQUEUE) {
+        boolean copies = next.sourcing() && next.ackPolicy() == AckPolicy.FLOW_CONTROL;
+        if (stream.retention() == RetentionPolicy.WORKQUEUE && !copies) {
             checkUnique(others, existing.name(), next);
         }
         same(now.deliverPolicy(), next.deliverPolicy(), "deliver policy");

@@ -117,6 +117,10 @@ public final class ConsumerState {
 
     /** How long a delivery may stay unanswered, nanoseconds; {@code deliveries} counts from 1. */
     public long ackWait(int deliveries) {
+        if (config.ackPolicy() == AckPolicy.FLOW_CONTROL) {
+            return GoTime.LONGEST_WAIT;
+        }
+
         List<Long> backoff = config.backoff();
         long wait = backoff.isEmpty() ? config.ackWait() : backoff.get(Math.min(deliveries, backoff.size()) - 1);
         return Math.min(wait, GoTime.LONGEST_WAIT);
@@ -194,6 +198,19 @@ public final class ConsumerState {
             removeExhausted(sequence);
             acked.accept(sequence);
         }
+    }
+
+    /** How far {@link #ackAll} may go towards a sequence to acknowledge about {@code most} messages. */
+    public long ackAllStep(long streamSequence, int most) {
+        if (pending.size() + (exhausted == null ? 0 : exhausted.size()) <= most) {
+            return streamSequence;
+        }
+        long end = pending.sequenceAfter(most, streamSequence);
+        int at = exhausted == null ? NONE : exhausted.first();
+        for (int i = 1; i < most && at != NONE && exhausted.get(at, 0) < end; i++) {
+            at = exhausted.next(at);
+        }
+        return at == NONE ? end : Math.min(end, exhausted.get(at, 0));
     }
 
     private void addExhausted(long streamSequence) {

@@ -4,7 +4,6 @@ import io.penstock.jetstream.state.index.FilterIndex;
 import io.penstock.jetstream.state.index.SortedPages;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
-import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;
@@ -29,14 +28,15 @@ public final class ConsumerTable {
     private static final int MOST_STALE = 256;
 
     /** What consumers are counted by. */
-    private record Kind(boolean counts, int replicas, boolean durable, boolean acks, boolean filtered) {
+    private record Kind(boolean counts, boolean listed, int replicas, boolean durable, boolean acks, boolean filtered) {
         static Kind of(ConsumerState consumer) {
             ConsumerConfig config = consumer.config();
             return new Kind(
                     ConsumerRules.counts(config),
+                    !config.direct(),
                     config.numReplicas(),
                     !config.durableName().isEmpty(),
-                    config.ackPolicy() != AckPolicy.NONE,
+                    ConsumerRules.takesAcks(config),
                     !consumer.filter().isAll());
         }
 
@@ -82,9 +82,26 @@ public final class ConsumerTable {
         return Collections.unmodifiableCollection(byName);
     }
 
-    /** At most {@code limit} consumers by name, leaving out the first {@code offset}. */
+    /** At most {@code limit} of the {@link #listed} consumers by name, leaving out the first {@code offset}. */
     public List<ConsumerState> page(int offset, int limit) {
-        return byName.slice(offset, limit);
+        if (listed() == size()) {
+            return byName.slice(offset, limit);
+        }
+        return byName.stream()
+                .filter(consumer -> !consumer.config().direct())
+                .skip(offset)
+                .limit(limit)
+                .toList();
+    }
+
+    /** How many the API lists: all but the direct ones. */
+    public int listed() {
+        return count(Kind::listed);
+    }
+
+    /** How many count towards limits: all but the direct and sourcing ones. */
+    public int limited() {
+        return count(Kind::counts);
     }
 
     /** At most {@code limit} consumers whose names come after {@code name}; the empty name is before all. */

@@ -130,6 +130,19 @@ public final class PendingSet {
         return at == NONE ? 0 : rows.get(at, SEQUENCE);
     }
 
+    /** The sequence of the {@code count}-th entry, or {@code limit} when that is lower or there are fewer. */
+    long sequenceAfter(int count, long limit) {
+        int seen = 0;
+        for (int at = rows == null ? NONE : rows.first();
+                at != NONE && rows.get(at, SEQUENCE) < limit;
+                at = rows.next(at)) {
+            if (++seen == count) {
+                return rows.get(at, SEQUENCE);
+            }
+        }
+        return limit;
+    }
+
     /** Marks a message as queued for redelivery or not; answers whether that changed anything. */
     public boolean queue(long streamSequence, boolean value) {
         int at = find(streamSequence);

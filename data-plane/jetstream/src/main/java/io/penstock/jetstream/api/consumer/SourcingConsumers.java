@@ -1,0 +1,102 @@
+package io.penstock.jetstream.api.consumer;
+
+import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.header.Headers;
+import io.penstock.protocol.jetstream.AckPolicy;
+import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.ConsumerConfig;
+import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.JsException;
+import io.penstock.protocol.jetstream.NatsHash;
+import io.penstock.protocol.jetstream.RetentionPolicy;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/**
+ * The rules for the consumers that mirrors and sources make on their origin: those with {@code direct} or {@code sourcing}.
+ * They do not count towards limits of consumers, and so have a bound of their own. Owned by the loop.
+ */
+final class SourcingConsumers {
+    /** A stream may have this many, or twice its limit of consumers if that is more. */
+    static final int LEAST_PLACES = 64;
+
+    /** The bound, whatever the limit of consumers. */
+    static final int MOST_PLACES = 8_192;
+
+    private static final String IDENTITY = "Nats-Stream-Identity";
+
+    /** For each stream, how many are on their way into its log. */
+    private final Map<StreamMachine, Integer> coming = new HashMap<>();
+
+    /**
+     * What a mirror's or source's request becomes. Where acknowledgements remove messages, the consumer is durable and is
+     * acknowledged through flow control. Elsewhere each request gets a consumer of its own.
+     *
+     * @param suffix makes a name unique
+     */
+    static ConsumerConfig adapt(ConsumerConfig asked, StreamMachine stream, Supplier<String> suffix) {
+        ConsumerConfig config = asked;
+        if (asked.direct() && asked.sourcing() && !asked.name().isEmpty()) {
+            config = stream.config().retention() == RetentionPolicy.LIMITS
+                    ? asked.toBuilder().name(asked.name() + "-" + suffix.get()).build()
+                    : asked.toBuilder()
+                            .direct(false)
+                            .durableName(asked.name())
+                            .ackPolicy(AckPolicy.FLOW_CONTROL)
+                            .ackWait(0)
+                            .maxDeliver(0)
+                            .inactiveThreshold(0)
+                            .build();
+        }
+        ConsumerState existing = config.sourcing() ? stream.consumer(config.durableName()) : null;
+        if (existing == null) {
+            return config;
+        }
+        // It goes on from its ack floor, wherever the request wants to start.
+        return config.toBuilder()
+                .deliverPolicy(existing.config().deliverPolicy())
+                .optStartSeq(existing.config().optStartSeq())
+                .optStartTime(existing.config().optStartTime())
+                .build();
+    }
+
+    /** Refuses a request that is meant for an earlier stream of this name. */
+    static void checkIdentity(ApiCall call, StreamMachine stream) {
+        String expected = Headers.value(call.headers(), IDENTITY);
+        if (expected != null && !expected.isEmpty() && !expected.equals(NatsHash.identity(stream.created()))) {
+            throw JsError.CONSUMER_STREAM_IDENTITY_MISMATCH.raise(NatsHash.identity(stream.created()));
+        }
+    }
+
+    static boolean asksForIdentity(ApiCall call) {
+        return Headers.value(call.headers(), IDENTITY) != null;
+    }
+
+    /** The header block that tells the stream's identity. */
+    static byte[] identity(StreamMachine stream) {
+        return Headers.of(IDENTITY + ": " + NatsHash.identity(stream.created()) + "\r\n");
+    }
+
+    /**
+     * Takes a place for a new consumer.
+     *
+     * @param limit the stream's limit of consumers, 0 for none
+     * @return to be run when the record has its outcome
+     */
+    Runnable admit(StreamMachine stream, int limit) {
+        long places = limit == 0 ? MOST_PLACES : Math.clamp(2L * limit, LEAST_PLACES, MOST_PLACES);
+        int there = stream.consumerTable().size() - stream.consumerTable().limited();
+        if (there + coming.getOrDefault(stream, 0) >= places) {
+            ApiError error = JsError.MAXIMUM_CONSUMERS_LIMIT.of();
+            throw new JsException(new ApiError(
+                    error.code(),
+                    error.errCode(),
+                    error.description() + ": a stream may have " + places + " direct and sourcing consumers"));
+        }
+        coming.merge(stream, 1, Integer::sum);
+        return () -> coming.computeIfPresent(stream, (_, count) -> count == 1 ? null : count - 1);
+    }
+}

@@ -1,0 +1,87 @@
+package io.penstock.jetstream.consumer.ack;
+
+import io.penstock.jetstream.consumer.context.ConsumerContext;
+import io.penstock.jetstream.consumer.context.ProgressWriter;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Acknowledges all messages up to a sequence. A long run goes into the log in steps, each after the one before is applied,
+ * so that neither the leader nor a replica needs a long turn. Owned by the loop.
+ */
+final class CumulativeAcks {
+    private static final int MESSAGES_PER_STEP = 1_000;
+
+    private final ConsumerContext context;
+    private final ProgressWriter progress;
+    private final Runnable wake;
+
+    /** The run that is under way, or null. */
+    private Run run;
+
+    private static final class Run {
+        private final List<Runnable> afterwards = new ArrayList<>();
+        private long upTo;
+        private boolean dropped;
+    }
+
+    CumulativeAcks(ConsumerContext context, ProgressWriter progress, Runnable wake) {
+        this.context = context;
+        this.progress = progress;
+        this.wake = wake;
+    }
+
+    void ack(long sequence) {
+        if (run != null) {
+            run.upTo = Math.max(run.upTo, sequence);
+        } else if (!step(sequence)) {
+            run = new Run();
+            run.upTo = sequence;
+            goOnLater(run);
+        }
+    }
+
+    /** Answers whether the step reached the sequence. */
+    private boolean step(long sequence) {
+        long end = progress.live().ackAllStep(sequence, MESSAGES_PER_STEP);
+        progress.ackAll(end);
+        wake.run();
+        return end == sequence;
+    }
+
+    private void goOnLater(Run begun) {
+        progress.afterLogged(() -> context.loop().execute(() -> {
+            if (begun.dropped) {
+                return;
+            }
+            if (step(begun.upTo)) {
+                run = null;
+                begun.afterwards.forEach(Runnable::run);
+            } else {
+                goOnLater(begun);
+            }
+        }));
+    }
+
+    /** Whether a run is under way that will acknowledge this message. */
+    boolean covers(long sequence) {
+        return run != null && sequence <= run.upTo;
+    }
+
+    /** Runs an action when the leader's copy has all acknowledgements so far. */
+    void afterAll(Runnable action) {
+        if (run == null) {
+            action.run();
+        } else {
+            run.afterwards.add(action);
+        }
+    }
+
+    /** Gives up the run; the messages that it did not reach stay pending. */
+    void drop() {
+        if (run != null) {
+            run.dropped = true;
+            run = null;
+        }
+    }
+}
