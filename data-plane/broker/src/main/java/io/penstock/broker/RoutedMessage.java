@@ -45,4 +45,10 @@ public interface RoutedMessage extends InboundMessage {
     default int relay(Account to, String route, String reply) {
         return forward(to, route, reply);
     }
+
+    @Override
+    default boolean forward(String subject) {
+        forward(account(), subject, reply());
+        return true;
+    }
 }

@@ -2,6 +2,7 @@ package io.penstock.broker.account;
 
 import io.penstock.broker.Account;
 import io.penstock.broker.ConnectionKind;
+import io.penstock.broker.Management;
 import io.penstock.broker.MessageTarget;
 import io.penstock.broker.Subscription;
 import io.penstock.broker.internal.InternalClient;
@@ -49,8 +50,10 @@ final class AccountClient implements InternalClient {
             handler.onMessage(message);
             return 1;
         };
-        // Streams take in what the account imports; JetStream's own requests stay in the account.
-        boolean listed = origin.kind() == ConnectionKind.JETSTREAM && !pattern.startsWith(JETSTREAM_PREFIX);
+        // Streams take in what the account imports; JetStream's own requests and their replies stay in the account.
+        boolean listed = origin.kind() == ConnectionKind.JETSTREAM
+                && !pattern.startsWith(JETSTREAM_PREFIX)
+                && !pattern.startsWith(Management.INBOX_PREFIX);
         Subscription subscription = account.subscribe(
                 pattern, queue, target, listed ? SubscriptionTarget.Scope.IMPORTS : SubscriptionTarget.Scope.CLUSTER);
         return subscription::remove;

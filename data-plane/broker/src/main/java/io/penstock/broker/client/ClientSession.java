@@ -499,7 +499,8 @@ public final class ClientSession implements ProtocolSink {
                 orEmpty(who.issuerKey()),
                 orEmpty(who.nameTag()),
                 TimeUnit.MILLISECONDS.toNanos(connection.started().toEpochMilli()),
-                connection.roundTripNanos());
+                connection.roundTripNanos(),
+                permissions.publishRights());
     }
 
     private static String orEmpty(String text) {

@@ -29,6 +29,7 @@ final class Publisher {
     private static final byte[] ROUTED_REPLY = bytes("_GR_.");
     private static final byte[] SERVICE_REPLY = bytes("_R_.");
     private static final byte[] ACK = bytes("$JS.ACK.");
+    private static final byte[] FLOW_CONTROL = bytes("$JS.FC.");
     private static final byte[] API = bytes("$JS.API.");
     private static final byte[] JETSTREAM = bytes("$JS.");
     private static final byte[] SYSTEM_REQUEST = bytes("$SYS.REQ.");
@@ -222,6 +223,7 @@ final class Publisher {
         Slice reply = message.replySlice();
         return reply.startsWith(SERVICE_REPLY)
                 || reply.startsWith(ACK)
+                || reply.startsWith(FLOW_CONTROL)
                 || reply.startsWith(ROUTED_REPLY)
                 || isForeignInbox(reply);
     }

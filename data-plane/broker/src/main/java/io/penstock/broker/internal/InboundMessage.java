@@ -37,4 +37,9 @@ public interface InboundMessage {
     default boolean isHidden() {
         return false;
     }
+
+    /** Routes it again in its account under another subject, with its publisher. Answers false when that is not possible. */
+    default boolean forward(String subject) {
+        return false;
+    }
 }

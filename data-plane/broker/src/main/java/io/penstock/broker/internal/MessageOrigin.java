@@ -7,6 +7,7 @@ package io.penstock.broker.internal;
  * @param connectionId the cid, 0 for internal publishers
  * @param account name (public key in operator mode) of the account it is bound to
  * @param serviceAccount when the message came through a service import: the exporting account, else empty
+ * @param rights where it may publish in its own account; nowhere when that is not known
  */
 public record MessageOrigin(
         String kind,
@@ -22,7 +23,42 @@ public record MessageOrigin(
         String issuerKey,
         String nameTag,
         long startNanos,
-        long roundTripNanos) {
+        long roundTripNanos,
+        PublishRights rights) {
+    /** A publisher whose rights are not known. */
+    public MessageOrigin(
+            String kind,
+            long connectionId,
+            String account,
+            String serviceAccount,
+            String user,
+            String name,
+            String language,
+            String version,
+            String host,
+            String jwt,
+            String issuerKey,
+            String nameTag,
+            long startNanos,
+            long roundTripNanos) {
+        this(
+                kind,
+                connectionId,
+                account,
+                serviceAccount,
+                user,
+                name,
+                language,
+                version,
+                host,
+                jwt,
+                issuerKey,
+                nameTag,
+                startNanos,
+                roundTripNanos,
+                PublishRights.NONE);
+    }
+
     /** The kind of the control plane's connections. As a kind, the mark crosses routes and logs in their present form. */
     public static final String MANAGEMENT = "Management";
 

@@ -1,5 +1,6 @@
 package io.penstock.broker.permission;
 
+import io.penstock.broker.internal.PublishRights;
 import io.penstock.protocol.Subjects;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,7 +20,7 @@ public final class Permissions {
     private final SubjectPermission publish;
     private final SubjectPermission subscribe;
     private final ResponsePermission responses;
-    private final boolean publishNeedsAllow;
+    private final PublishRights publishRights;
     private final List<PatternEntry> subscribeAllow;
     private final List<PatternEntry> subscribeDeny;
 
@@ -28,7 +29,8 @@ public final class Permissions {
         this.publish = publish;
         this.subscribe = subscribe;
         this.responses = responses;
-        this.publishNeedsAllow = responses != null || !publish.allow().isEmpty();
+        this.publishRights =
+                new PublishRights(responses != null || !publish.allow().isEmpty(), publish.allow(), publish.deny());
         this.subscribeAllow =
                 subscribe.allow().stream().map(PatternEntry::parse).toList();
         this.subscribeDeny = subscribe.deny().stream().map(PatternEntry::parse).toList();
@@ -49,15 +51,16 @@ public final class Permissions {
 
     /** Whether any publish is free, so that nothing need be checked. */
     public boolean publishesFreely() {
-        return !publishNeedsAllow && publish.deny().isEmpty();
+        return publishRights.equals(PublishRights.ALL);
     }
 
     /** Whether the lists let {@code subject} be published; tracked replies are the connection's business. */
     public boolean canPublish(String subject) {
-        if (publishNeedsAllow && !anyCovers(publish.allow(), subject)) {
-            return false;
-        }
-        return !anyCovers(publish.deny(), subject);
+        return publishRights.allows(subject);
+    }
+
+    public PublishRights publishRights() {
+        return publishRights;
     }
 
     /** Whether {@code pattern} may be subscribed to, in {@code queue} or plainly (null). */
@@ -110,15 +113,6 @@ public final class Permissions {
         for (PatternEntry entry : subscribeDeny) {
             boolean concerns = entry.queue() == null || (queue != null && entry.matchesQueue(queue));
             if (concerns && Subjects.isSubset(/* subset= */ pattern, /* pattern= */ entry.subject())) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static boolean anyCovers(List<String> patterns, String subject) {
-        for (int i = 0; i < patterns.size(); i++) {
-            if (Subjects.isSubset(subject, patterns.get(i))) {
                 return true;
             }
         }

@@ -100,7 +100,7 @@ public final class Envelope implements RoutedMessage {
 
     /** Says in its headers who sent it, for another node. */
     void tellOrigin() {
-        content.setHeaders(OriginHeader.addTo(headers(), origin()));
+        content.setHeaders(OriginHeader.addTo(headers(), origin(), route()));
     }
 
     /** Takes over the message of another envelope. */

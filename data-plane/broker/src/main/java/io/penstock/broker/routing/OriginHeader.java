@@ -5,11 +5,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.broker.internal.PublishRights;
 import io.penstock.broker.sharing.HeaderBlock;
 import io.penstock.broker.transport.Slice;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Tells another node who sent a request of JetStream's API, so that it can say so in its advisories: a message that comes
@@ -17,6 +20,10 @@ import java.time.format.DateTimeParseException;
  */
 final class OriginHeader {
     private static final String NAME = "Nats-Request-Info";
+    /** The requests that can make the server store messages for their sender, and so need the sender's rights. */
+    private static final List<String> NEED_RIGHTS = List.of(
+            ".API.CONSUMER.CREATE.", ".API.CONSUMER.DURABLE.", ".API.CONSUMER.REDRIVE.", ".API.STREAM.RESTORE.");
+
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private OriginHeader() {}
@@ -41,7 +48,7 @@ final class OriginHeader {
     }
 
     /** The headers of a request with its sender in them. */
-    static byte[] addTo(byte[] headers, MessageOrigin origin) {
+    static byte[] addTo(byte[] headers, MessageOrigin origin, String subject) {
         ObjectNode info = JSON.createObjectNode();
         info.put("start", Instant.ofEpochSecond(0, origin.startNanos()).toString());
         put(info, "host", origin.host());
@@ -56,7 +63,24 @@ final class OriginHeader {
         put(info, "issuer_key", origin.issuerKey());
         put(info, "name_tag", origin.nameTag());
         put(info, "kind", origin.kind());
+        if (NEED_RIGHTS.stream().anyMatch(subject::contains)) {
+            ObjectNode rights =
+                    info.putObject("pub").put("needs_allow", origin.rights().needsAllow());
+            origin.rights().allow().forEach(rights.putArray("allow")::add);
+            origin.rights().deny().forEach(rights.putArray("deny")::add);
+        }
         return HeaderBlock.with(headers, NAME, info.toString());
+    }
+
+    private static PublishRights rights(JsonNode rights) {
+        return new PublishRights(
+                rights.path("needs_allow").asBoolean(true), texts(rights.path("allow")), texts(rights.path("deny")));
+    }
+
+    private static List<String> texts(JsonNode array) {
+        List<String> texts = new ArrayList<>();
+        array.forEach(text -> texts.add(text.asText()));
+        return texts;
     }
 
     private static void put(ObjectNode info, String field, String value) {
@@ -89,7 +113,8 @@ final class OriginHeader {
                     info.path("issuer_key").asText(),
                     info.path("name_tag").asText(),
                     start.getEpochSecond() * 1_000_000_000L + start.getNano(),
-                    info.path("rtt").asLong());
+                    info.path("rtt").asLong(),
+                    rights(info.path("pub")));
         } catch (JsonProcessingException | DateTimeParseException e) {
             return otherwise;
         }

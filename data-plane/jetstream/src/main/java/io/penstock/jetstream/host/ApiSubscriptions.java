@@ -74,7 +74,9 @@ final class ApiSubscriptions {
     private void inDomain(InternalClient client, InboundMessage message, String rest) {
         if (clustered) {
             // One node hears it; the node that answers hears it without the domain.
-            republish(client, API + rest, message);
+            if (!message.forward(API + rest)) {
+                republish(client, API + rest, message);
+            }
         } else if (rest.startsWith("$KV.") || rest.startsWith("$OBJ.") || rest.startsWith("$O.")) {
             republish(client, rest, message);
         } else {

@@ -1,0 +1,32 @@
+package io.penstock.broker.internal;
+
+import io.penstock.protocol.Subjects;
+import java.util.List;
+
+/**
+ * Where somebody may publish. Patterns are wire bytes, and deny wins.
+ *
+ * @param needsAllow whether only the subjects of {@code allow} are allowed
+ */
+public record PublishRights(boolean needsAllow, List<String> allow, List<String> deny) {
+    public static final PublishRights ALL = new PublishRights(false, List.of(), List.of());
+    public static final PublishRights NONE = new PublishRights(true, List.of(), List.of());
+
+    public PublishRights {
+        allow = List.copyOf(allow);
+        deny = List.copyOf(deny);
+    }
+
+    public boolean allows(String subject) {
+        return (!needsAllow || anyCovers(allow, subject)) && !anyCovers(deny, subject);
+    }
+
+    private static boolean anyCovers(List<String> patterns, String subject) {
+        for (int i = 0; i < patterns.size(); i++) {
+            if (Subjects.isSubset(subject, patterns.get(i))) {
+                return true;
+            }
+        }
+        return false;
+    }
+}
