@@ -219,7 +219,7 @@ public final class JetStream implements AutoCloseable {
         return await(StatsReport.of(hosts, StatsReport.Detail.CONSUMERS), JetStreamStats.NONE);
     }
 
-    /** As {@link #stats()} with streams, but without their consumers. */
+    /** As {@link #stats()} for metrics: with the activity of streams in place of their consumers' information. */
     public JetStreamStats streamStats() {
         return await(StatsReport.of(hosts, StatsReport.Detail.STREAMS), JetStreamStats.NONE);
     }

@@ -1,6 +1,8 @@
 package io.penstock.jetstream;
 
 import io.penstock.protocol.jetstream.ConsumerInfo;
+import io.penstock.protocol.jetstream.ConsumerStatus;
+import io.penstock.protocol.jetstream.SourceStatus;
 import io.penstock.protocol.jetstream.StreamInfo;
 import java.util.List;
 
@@ -37,6 +39,26 @@ public record JetStreamStats(
             boolean enabled,
             List<StreamStats> streams) {}
 
-    /** One stream. */
-    public record StreamStats(StreamInfo info, List<ConsumerInfo> consumers) {}
+    /**
+     * One stream.
+     *
+     * @param activity null unless the figures are for metrics
+     */
+    public record StreamStats(StreamInfo info, List<ConsumerInfo> consumers, Activity activity) {
+        public StreamStats(StreamInfo info, List<ConsumerInfo> consumers) {
+            this(info, consumers, null);
+        }
+    }
+
+    /**
+     * What a stream's leader counts.
+     *
+     * @param sources its mirror or sources
+     * @param consumers durable ones, as many as metrics have room for
+     */
+    public record Activity(
+            long discarded, long refusedWithoutReply, List<SourceStatus> sources, List<ConsumerActivity> consumers) {}
+
+    /** @param undelivered -1 when counting them would take long */
+    public record ConsumerActivity(ConsumerStatus status, long undelivered, int ackPending) {}
 }

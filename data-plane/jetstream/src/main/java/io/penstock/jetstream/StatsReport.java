@@ -7,8 +7,11 @@ import io.penstock.jetstream.account.StreamDirectory;
 import io.penstock.jetstream.api.request.ConsumerViews;
 import io.penstock.jetstream.api.request.Views;
 import io.penstock.jetstream.consumer.ConsumerLeader;
+import io.penstock.jetstream.consumer.LedConsumers;
+import io.penstock.jetstream.consumer.context.Allowance;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.GroupHosts;
+import io.penstock.jetstream.sourcing.SourceViews;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.ConsumerInfo;
 import io.penstock.protocol.jetstream.StorageType;
@@ -27,6 +30,11 @@ import java.util.concurrent.CompletableFuture;
 final class StatsReport {
     private static final int INFOS_PER_STEP = 256;
 
+    /** Metrics look at no more consumers than this on a loop: of one account, and in all. */
+    private static final int METERED_PER_ACCOUNT = 256;
+
+    private static final int METERED_PER_LOOP = 2_048;
+
     /** The scheduler's name for work of the server itself; no account has it. */
     private static final String SERVER = "";
 
@@ -41,6 +49,8 @@ final class StatsReport {
     private final ArrayDeque<StreamLeader> streams = new ArrayDeque<>();
     private final Map<String, List<JetStreamStats.StreamStats>> byAccount = new HashMap<>();
     private final CompletableFuture<StatsReport> done = new CompletableFuture<>();
+    private final Map<String, Integer> meteredByAccount = new HashMap<>();
+    private int metered;
     private long messages;
     private long bytes;
 
@@ -49,6 +59,7 @@ final class StatsReport {
 
     private Iterator<ConsumerLeader> consumers = Collections.emptyIterator();
     private List<ConsumerInfo> described;
+    private List<JetStreamStats.ConsumerActivity> activities;
 
     private StatsReport(Detail detail) {
         this.detail = detail;
@@ -86,7 +97,11 @@ final class StatsReport {
         try {
             for (int i = 0; i < INFOS_PER_STEP; i++) {
                 if (consumers.hasNext() && stillLed(current)) {
-                    described.add(ConsumerViews.consumer(current, consumers.next(), true));
+                    // The iterator may have looked a consumer up in an earlier turn.
+                    ConsumerLeader consumer = current.consumer(consumers.next().name());
+                    if (consumer != null) {
+                        describe(consumer);
+                    }
                 } else if (streams.isEmpty()) {
                     done.complete(this);
                     return false;
@@ -106,6 +121,29 @@ final class StatsReport {
         return entry != null && entry.owner() == stream;
     }
 
+    private void describe(ConsumerLeader consumer) {
+        if (detail == Detail.CONSUMERS) {
+            described.add(ConsumerViews.consumer(current, consumer, true));
+        } else if (metered == METERED_PER_LOOP
+                || meteredByAccount.merge(current.account().name(), 1, Integer::sum) > METERED_PER_ACCOUNT) {
+            consumers = Collections.emptyIterator();
+        } else if (!consumer.config().durableName().isEmpty()) {
+            metered++;
+            activities.add(activity(consumer.name()));
+        }
+    }
+
+    private JetStreamStats.ConsumerActivity activity(String name) {
+        LedConsumers led = current.ledConsumers();
+        ConsumerLeader counted = led.countedAtOnce(name, Allowance.ofRequest());
+        ConsumerLeader consumer = counted == null ? led.get(name) : counted;
+        long undelivered = counted == null ? -1 : counted.numPending();
+        return new JetStreamStats.ConsumerActivity(
+                led.status(consumer, undelivered, 0, 0),
+                undelivered,
+                consumer.live().ackPending());
+    }
+
     private void describe(StreamLeader stream) {
         if (!stillLed(stream)) {
             return;
@@ -116,11 +154,20 @@ final class StatsReport {
         if (detail != Detail.SUMS) {
             current = stream;
             described = new ArrayList<>();
-            consumers =
-                    detail == Detail.CONSUMERS ? stream.ledConsumers().all().iterator() : Collections.emptyIterator();
+            activities = new ArrayList<>(0);
+            boolean readable = detail == Detail.CONSUMERS || stream.machine().failure() == null;
+            consumers = readable ? stream.ledConsumers().all().iterator() : Collections.emptyIterator();
+            JetStreamStats.Activity activity = detail == Detail.STREAMS
+                    ? new JetStreamStats.Activity(
+                            stream.discardedMessages(),
+                            stream.refusedWithoutReply(),
+                            SourceViews.statuses(stream),
+                            activities)
+                    : null;
             byAccount
                     .computeIfAbsent(stream.account().name(), absent -> new ArrayList<>())
-                    .add(new JetStreamStats.StreamStats(Views.stream(stream, true, true, null, null), described));
+                    .add(new JetStreamStats.StreamStats(
+                            Views.stream(stream, true, true, null, null), described, activity));
         }
     }
 

@@ -3,6 +3,7 @@ package io.penstock.jetstream;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalHandler;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
+import io.penstock.broker.internal.PublishRights;
 import io.penstock.broker.internal.ReadPause;
 import io.penstock.protocol.Subjects;
 import java.util.ArrayList;
@@ -25,8 +26,14 @@ final class TestingInternalClient implements InternalClient {
     /** What a handler gets when it pauses the publisher. */
     Supplier<ReadPause> pauses = () -> ReadPause.NONE;
 
+    /** The account of whoever publishes; another one stands for an import. */
+    String sender;
+
+    PublishRights rights = PublishRights.ALL;
+
     TestingInternalClient(String account) {
         this.account = account;
+        this.sender = account;
     }
 
     @Override
@@ -73,7 +80,7 @@ final class TestingInternalClient implements InternalClient {
             }
             queues.add(sub.queue.isEmpty() ? " " : sub.queue);
             any = true;
-            sub.handler.onMessage(new TestingMessage(subject, reply, headers, payload, pauses));
+            sub.handler.onMessage(new TestingMessage(subject, reply, headers, payload, pauses, sender, rights));
         }
         return any;
     }

@@ -2,17 +2,25 @@ package io.penstock.jetstream;
 
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.broker.internal.PublishRights;
 import io.penstock.broker.internal.ReadPause;
 import java.util.function.Supplier;
 
-/** A message on its way to a handler, from a client of account A. */
-record TestingMessage(String subject, String reply, byte[] headers, byte[] payload, Supplier<ReadPause> pauses)
+/** A message on its way to a handler, from a client of an account. */
+record TestingMessage(
+        String subject,
+        String reply,
+        byte[] headers,
+        byte[] payload,
+        Supplier<ReadPause> pauses,
+        String account,
+        PublishRights rights)
         implements InboundMessage {
     /** A request with this reply subject is the control plane's. */
     static final String MANAGEMENT_INBOX = "_INBOX.management";
 
     TestingMessage(String subject, String reply, byte[] headers, byte[] payload) {
-        this(subject, reply, headers, payload, () -> ReadPause.NONE);
+        this(subject, reply, headers, payload, () -> ReadPause.NONE, "A", PublishRights.ALL);
     }
 
     @Override
@@ -43,6 +51,6 @@ record TestingMessage(String subject, String reply, byte[] headers, byte[] paylo
     @Override
     public MessageOrigin origin() {
         String kind = MANAGEMENT_INBOX.equals(reply) ? MessageOrigin.MANAGEMENT : "Client";
-        return new MessageOrigin(kind, 1, "A", "", "u", "test", "java", "1", "127.0.0.1", "", "", "", 0, 0);
+        return new MessageOrigin(kind, 1, account, "", "u", "test", "java", "1", "127.0.0.1", "", "", "", 0, 0, rights);
     }
 }

@@ -247,6 +247,9 @@ final class JetStreamMonitor implements JetStreamSource {
         if (wanted.consumers()) {
             ArrayNode consumers = Nodes.array();
             for (ConsumerInfo consumer : stream.consumers()) {
+                if (consumer.config().direct()) {
+                    continue;
+                }
                 ObjectNode detail = JetStreamJson.tree(consumer);
                 if (wanted.configuration()) {
                     asStored(detail.get("config"));
@@ -339,7 +342,8 @@ final class JetStreamMonitor implements JetStreamSource {
                                 stream.info().state().messages(),
                                 stream.info().state().bytes(),
                                 stream.info().state().firstSeq(),
-                                stream.info().state().lastSeq())))
+                                stream.info().state().lastSeq(),
+                                stream.activity())))
                 .toList();
     }
 

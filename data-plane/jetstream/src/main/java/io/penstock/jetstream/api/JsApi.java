@@ -3,6 +3,8 @@ package io.penstock.jetstream.api;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.api.consumer.ConsumerChanges;
 import io.penstock.jetstream.api.consumer.ConsumerRequests;
+import io.penstock.jetstream.api.consumer.LetterService;
+import io.penstock.jetstream.api.consumer.RedriveRequests;
 import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.DryRun;
 import io.penstock.jetstream.api.request.Responder;
@@ -44,6 +46,7 @@ public final class JsApi implements ApiHandler {
     private final PurgeRequests purges;
     private final ConsumerRequests consumers;
     private final ConsumerChanges consumerChanges;
+    private final RedriveRequests redrives = new RedriveRequests();
     private final MessageRequests messages;
     private final DirectGet direct;
     private final LeaderRequests leaders;
@@ -70,6 +73,9 @@ public final class JsApi implements ApiHandler {
         String type = ResponseTypes.of(tokens);
         try {
             GroupHost host = call.account().host();
+            if (LetterService.handle(call)) {
+                return;
+            }
             if (host.isControl()
                     && !isMessages(tokens)
                     && host.hosts().catalog().handle(call, tokens)) {
@@ -199,13 +205,15 @@ public final class JsApi implements ApiHandler {
                 }
                 leaders.consumerPeer(call, Subjects.toUtf8(tokens[5]), Subjects.toUtf8(tokens[6]));
             }
-            case "INFO", "DELETE", "PAUSE", "RESET", "UNPIN" -> {
+            case "INFO", "DELETE", "PAUSE", "RESET", "STATUS", "REDRIVE", "UNPIN" -> {
                 String consumer = Subjects.toUtf8(require(tokens.length == 6, tokens[tokens.length - 1]));
                 switch (verb) {
                     case "INFO" -> consumers.info(call, name, consumer);
                     case "DELETE" -> consumerChanges.delete(call, name, consumer);
                     case "PAUSE" -> consumerChanges.pause(call, name, consumer);
                     case "RESET" -> consumerChanges.reset(call, name, consumer);
+                    case "STATUS" -> consumers.status(call, name, consumer);
+                    case "REDRIVE" -> redrives.handle(call, name, consumer);
                     default -> consumers.unpin(call, name, consumer);
                 }
             }

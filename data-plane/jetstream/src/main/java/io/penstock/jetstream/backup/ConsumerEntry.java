@@ -5,13 +5,19 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.state.consumer.ConsumerProgress;
 import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.consumer.DeadLetter;
+import io.penstock.jetstream.state.consumer.RedrivenMessage;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -27,6 +33,9 @@ record ConsumerEntry(String name, ConsumerConfig config, ConsumerProgress progre
     private static final String DELIVERED = "delivered";
     private static final String PENDING = "pending";
     private static final String REDELIVERED = "redelivered";
+    private static final String HELD = "held";
+    private static final String DEAD = "dead";
+    private static final String REDRIVEN = "redriven";
 
     static ArchiveEntry write(ConsumerState consumer, long now) {
         ConsumerProgress progress = consumer.progress();
@@ -52,13 +61,68 @@ record ConsumerEntry(String name, ConsumerConfig config, ConsumerProgress progre
         if (!redelivered.isEmpty()) {
             state.set(REDELIVERED, redelivered);
         }
+        ObjectNode ours = JetStreamJson.object();
+        writeUnfinished(ours, progress);
         if (!progress.exhausted().isEmpty() || !progress.initial().isEmpty()) {
-            ObjectNode ours = node.putObject(OURS);
             progress.exhausted().forEach(ours.putArray("exhausted")::add);
             progress.initial().forEach(ours.putArray("initial")::add);
         }
+        if (!ours.isEmpty()) {
+            node.set(OURS, ours);
+        }
         String name = ArchiveEntry.CONSUMERS + Subjects.fromUtf8(consumer.name());
         return new ArchiveEntry(name, now, 0, 0, JetStreamJson.write(node));
+    }
+
+    /** To other servers, held messages and waiting dead letters are pending ones. */
+    private static void writeUnfinished(ObjectNode ours, ConsumerProgress progress) {
+        progress.pending().stream()
+                .filter(p -> p.deliveries() == 0)
+                .forEach(p -> ours.withArrayProperty(HELD).add(p.sequence()));
+        for (DeadLetter letter : progress.dead()) {
+            ours.withArrayProperty(DEAD)
+                    .addObject()
+                    .put(STREAM, letter.sequence())
+                    .put("reason", letter.reason().wire())
+                    .put("detail", letter.detail());
+        }
+        for (RedrivenMessage message : progress.redriven()) {
+            ours.withArrayProperty(REDRIVEN)
+                    .addObject()
+                    .put("time", message.key() - RedrivenMessage.FIRST_KEY)
+                    .put(STREAM, message.sequence())
+                    .put("subject", message.subject())
+                    .put("hdrs", message.headers())
+                    .put("data", message.payload());
+        }
+    }
+
+    private static List<DeadLetter> dead(JsonNode ours) {
+        List<DeadLetter> dead = new ArrayList<>();
+        for (JsonNode letter : ours.path(DEAD)) {
+            DeadLetter.Reason reason =
+                    DeadLetter.Reason.valueOf(letter.path("reason").asText().toUpperCase(Locale.ROOT));
+            dead.add(new DeadLetter(
+                    0,
+                    letter.path(STREAM).asLong(),
+                    reason,
+                    DeadLetter.detailOf(letter.path("detail").asText())));
+        }
+        return dead;
+    }
+
+    private static List<RedrivenMessage> redriven(JsonNode ours) {
+        List<RedrivenMessage> redriven = new ArrayList<>();
+        Base64.Decoder base64 = Base64.getDecoder();
+        for (JsonNode message : ours.path(REDRIVEN)) {
+            redriven.add(new RedrivenMessage(
+                    RedrivenMessage.FIRST_KEY + message.path("time").asLong(),
+                    message.path(STREAM).asLong(),
+                    message.path("subject").asText(),
+                    base64.decode(message.path("hdrs").asText()),
+                    base64.decode(message.path("data").asText())));
+        }
+        return redriven;
     }
 
     static ConsumerEntry read(ArchiveEntry entry) throws ArchiveException {
@@ -73,7 +137,7 @@ record ConsumerEntry(String name, ConsumerConfig config, ConsumerProgress progre
             }
             return new ConsumerEntry(
                     name, config(name, node.get("config")), progress(node.get("state"), node.path(OURS)));
-        } catch (InvalidJsonException | NumberFormatException e) {
+        } catch (InvalidJsonException | IllegalArgumentException e) {
             throw new ArchiveException("consumer " + name + " cannot be read: " + e.getMessage());
         }
     }
@@ -104,12 +168,15 @@ record ConsumerEntry(String name, ConsumerConfig config, ConsumerProgress progre
         state.path(PENDING).properties().forEach(e -> sorted.put(Long.parseLong(e.getKey()), e.getValue()));
         List<ConsumerProgress.Pending> pending = new ArrayList<>(sorted.size());
         JsonNode redelivered = state.path(REDELIVERED);
+        Set<Long> held = new HashSet<>(longs(ours.path(HELD)));
         sorted.forEach((sequence, p) -> pending.add(new ConsumerProgress.Pending(
                 sequence,
                 p.path("Sequence").asLong(),
-                (int) Math.min(
-                        Integer.MAX_VALUE,
-                        1 + redelivered.path(Long.toString(sequence)).asLong()),
+                held.contains(sequence)
+                        ? 0
+                        : (int) Math.min(
+                                Integer.MAX_VALUE,
+                                1 + redelivered.path(Long.toString(sequence)).asLong()),
                 p.path("Timestamp").asLong())));
         return new ConsumerProgress(
                 state.path(DELIVERED).path(CONSUMER).asLong(),
@@ -118,7 +185,9 @@ record ConsumerEntry(String name, ConsumerConfig config, ConsumerProgress progre
                 state.path(ACK_FLOOR).path(STREAM).asLong(),
                 pending,
                 longs(ours.path("exhausted")),
-                longs(ours.path("initial")));
+                longs(ours.path("initial")),
+                dead(ours),
+                redriven(ours));
     }
 
     private static List<Long> longs(JsonNode array) {

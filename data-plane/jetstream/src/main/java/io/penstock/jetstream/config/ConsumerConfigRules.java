@@ -1,7 +1,10 @@
 package io.penstock.jetstream.config;
 
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.jetstream.state.consumer.ConsumerFeatures;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
+import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerConfig;
@@ -46,6 +49,13 @@ public final class ConsumerConfigRules {
      * @throws JsException when it breaks a rule
      */
     public ConsumerConfig check(ConsumerConfig given) {
+        ConsumerConfig config = checkRestored(given);
+        checkKey(config, ConsumerFeatures.checked(config).keyToken());
+        return config;
+    }
+
+    /** The same for a consumer of a backup. It may be older than the rules for {@code penstock.} metadata. */
+    public ConsumerConfig checkRestored(ConsumerConfig given) {
         ConsumerConfig config = defaults(given);
         names(config);
         replicas(config);
@@ -410,12 +420,36 @@ public final class ConsumerConfigRules {
         }
     }
 
-    /** What in this configuration the previous release does not know; null when there is nothing. */
-    public static String newFeature(ConsumerConfig c) {
+    /** Refuses what the previous release does not know while a node may still run it. */
+    public static void checkRelease(ConsumerConfig c, boolean clusterUpToDate) {
+        String feature = clusterUpToDate ? null : newFeature(c);
+        if (feature != null) {
+            throw JsError.CONSUMER_CREATE.raise(
+                    feature + " can be used once all nodes of the cluster run this release");
+        }
+    }
+
+    private static String newFeature(ConsumerConfig c) {
         if (c.ackPolicy() == AckPolicy.FLOW_CONTROL) {
             return "ack policy flow_control";
         }
+        if (!ConsumerFeatures.of(c).equals(ConsumerFeatures.NONE)) {
+            return "consumer metadata " + ConsumerFeatures.PREFIX + "*";
+        }
         return c.priorityPolicy() == null ? null : "priority groups";
+    }
+
+    /** Refuses a key token that no message of the consumer can have. */
+    private void checkKey(ConsumerConfig c, int token) {
+        SubjectFilter filter = ConsumerState.filterOf(c);
+        boolean onlyOwn = stream.subjectTransform() == null
+                && stream.sources().isEmpty()
+                && !stream.subjects().isEmpty();
+        List<String> patterns = filter.isAll() && onlyOwn ? stream.subjects() : filter.patterns();
+        if (patterns.stream().allMatch(p -> !Subjects.endsInFullWildcard(p) && p.split("\\.", -1).length < token)) {
+            throw ConsumerFeatures.invalid(ConsumerFeatures.KEY_TOKEN + " is " + token + ", but "
+                    + String.join(", ", patterns) + " has fewer tokens");
+        }
     }
 
     private static void sampling(String frequency) {

@@ -4,12 +4,15 @@ import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.consumer.ack.AckBody;
 import io.penstock.jetstream.consumer.ack.AckProcessor;
 import io.penstock.jetstream.consumer.ack.AckSubject;
+import io.penstock.jetstream.consumer.ack.KeyOrder;
 import io.penstock.jetstream.consumer.context.Allowance;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.Dispatcher;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
+import io.penstock.jetstream.consumer.deadletter.DeadLetterWork;
 import io.penstock.jetstream.consumer.delivery.Delivery;
 import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.consumer.PendingSet;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerConfig;
@@ -25,7 +28,10 @@ import java.util.function.Consumer;
  */
 public final class ConsumerLeader {
     /** Heap of an active consumer without pending messages and requests. */
-    static final int FIXED_BYTES = 1_500;
+    static final int FIXED_BYTES = 1_700;
+
+    /** What dead letters and redrives add to that. */
+    private static final int DEAD_LETTER_BYTES = 1_200;
 
     /** A consumer keeps its leader for at least this long after its last use. */
     private static final long IDLE_NANOS = 5_000_000_000L;
@@ -35,6 +41,9 @@ public final class ConsumerLeader {
     private final AckProcessor acks;
     private final Delivery delivery;
     private final Dispatcher.Task task = new Turn();
+
+    /** Null until it is needed. */
+    private DeadLetterWork deadLetters;
 
     private boolean started;
     private GroupLoop.Timer pause;
@@ -61,7 +70,14 @@ public final class ConsumerLeader {
         @Override
         public void run(Allowance allowance) {
             acks.dropPurged(allowance);
+            KeyOrder order = acks.order();
+            if (order != null) {
+                order.catchUp(allowance);
+            }
             if (!context.held().getAsBoolean() && !context.account().suspended()) {
+                if (live().deadLetters() != null) {
+                    deadLetters().wake();
+                }
                 delivery.pump(allowance);
             }
             if (!allowance.remains()) {
@@ -71,10 +87,10 @@ public final class ConsumerLeader {
         }
     }
 
-    ConsumerLeader(ConsumerContext context, ConsumerState committed) {
+    ConsumerLeader(ConsumerContext context, ConsumerState committed, ConsumerCounts counts) {
         this.context = context;
         this.progress = new ProgressWriter(context, committed);
-        this.acks = new AckProcessor(context, progress, this::wake);
+        this.acks = new AckProcessor(context, progress, () -> counts.of(name()), this::wake);
         this.delivery = new Delivery(context, progress, acks, this::wake);
     }
 
@@ -130,10 +146,17 @@ public final class ConsumerLeader {
     }
 
     private void stopTimers() {
+        stopDeadLetters();
         acks.deadlines().stop();
         if (pause != null) {
             pause.cancel();
             pause = null;
+        }
+    }
+
+    private void stopDeadLetters() {
+        if (deadLetters != null) {
+            deadLetters.stop();
         }
     }
 
@@ -155,6 +178,7 @@ public final class ConsumerLeader {
 
     /** The consumer was set back. */
     void reset(ConsumerState committed) {
+        stopDeadLetters();
         progress.reset(committed);
         acks.reset();
         delivery.reset();
@@ -184,7 +208,13 @@ public final class ConsumerLeader {
     }
 
     private void chargeMemory() {
-        long bytes = started ? FIXED_BYTES + live().progressBytes() + acks.memoryBytes() + delivery.memoryBytes() : 0;
+        long bytes = started
+                ? FIXED_BYTES
+                        + live().progressBytes()
+                        + acks.memoryBytes()
+                        + delivery.memoryBytes()
+                        + (deadLetters == null ? 0 : DEAD_LETTER_BYTES)
+                : 0;
         context.charge(bytes - charged);
         charged = bytes;
     }
@@ -224,13 +254,15 @@ public final class ConsumerLeader {
 
     void acknowledge(AckSubject ack, String reply, byte[] body) {
         lastUsed = context.loop().steady();
-        if (ack.streamSequence() > live().deliveredStream()) {
+        long key = ack.key(live());
+        PendingSet.Entry entry = live().pending().get(key);
+        if (entry == null ? key > live().deliveredStream() : entry.held()) {
             // Delivered by a life of this server that did not get to write it down: it will be delivered again.
             // An answer would promise that it is not.
             return;
         }
         AckBody parsed = AckBody.parse(body);
-        acks.acknowledge(ack, parsed);
+        acks.acknowledge(entry, ack, parsed);
         if (reply != null && parsed.kind() == AckBody.Kind.NEXT) {
             pull(reply, parsed.rest());
         } else if (reply != null) {
@@ -269,6 +301,18 @@ public final class ConsumerLeader {
             delivery.pin().release();
         }
         context.account().advisories().unpinned(context.streamName(), name(), group, "admin");
+        wake();
+    }
+
+    /**
+     * Changes the redrive of an active consumer.
+     *
+     * @param logged runs once the log has the change
+     */
+    public void changeRedrive(Consumer<DeadLetterWork> change, Runnable logged) {
+        lastUsed = context.loop().steady();
+        change.accept(deadLetters());
+        progress.afterLogged(logged);
         wake();
     }
 
@@ -316,6 +360,23 @@ public final class ConsumerLeader {
                         delivery.pin().id(),
                         GoTime.instant(delivery.pin().since()))
                 : PriorityGroupState.unpinned(group);
+    }
+
+    public DeadLetterWork deadLetters() {
+        if (deadLetters == null) {
+            deadLetters = new DeadLetterWork(context, progress, this::wake);
+        }
+        return deadLetters;
+    }
+
+    Diagnosis diagnosis(long undelivered) {
+        return new Diagnosis(
+                context,
+                progress,
+                acks,
+                delivery,
+                undelivered,
+                usedUntil(context.loop().steady()));
     }
 
     /** Whether somebody listens to a push consumer. */

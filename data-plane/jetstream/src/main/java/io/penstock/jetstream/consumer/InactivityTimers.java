@@ -15,6 +15,7 @@ final class InactivityTimers {
     /** No timer is set further ahead, so that sums of times cannot overflow. */
     private static final long LONGEST_WAIT = 86_400_000_000_000L;
 
+    private static final long WORK_CHECK_NANOS = 1_000_000_000L;
     private static final int BYTES = 160;
 
     private final class Countdown implements Registrations.Registration, Runnable {
@@ -111,6 +112,10 @@ final class InactivityTimers {
                 left <= 0 && leader != null && config.deliverSubject().isEmpty();
         if (countdown.waitsForAcks) {
             left = leftForAcks(leader.live().pending(), now, config.inactiveThreshold());
+        }
+        if (left <= 0 && leader != null && leader.live().hasDeadLetterWork()) {
+            // Its dead letters and redriven messages would go with it.
+            left = Math.max(config.inactiveThreshold(), WORK_CHECK_NANOS);
         }
         if (left > 0) {
             schedule(countdown, left);

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.consumer;
 
 import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.consumer.ack.AckCounts;
 import io.penstock.jetstream.consumer.ack.AckInterest;
 import io.penstock.jetstream.consumer.ack.AckSubject;
 import io.penstock.jetstream.consumer.context.Allowance;
@@ -11,10 +12,14 @@ import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.ConsumerTable;
+import io.penstock.jetstream.state.consumer.PendingSet;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerConfig;
+import io.penstock.protocol.jetstream.ConsumerStatus;
+import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.protocol.jetstream.ReplayPolicy;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
@@ -39,6 +44,7 @@ public final class LedConsumers implements StreamEvents {
     private final InactivityTimers inactivity;
     private final ReceiverWatches watches;
     private final AckInterest acks;
+    private final ConsumerCounts counts;
 
     private boolean serving;
 
@@ -51,6 +57,7 @@ public final class LedConsumers implements StreamEvents {
         this.machine = machine;
         this.inactivity = new InactivityTimers(context, active);
         this.watches = new ReceiverWatches(context, name -> activate(machine.consumer(name)));
+        this.counts = new ConsumerCounts(context);
         this.acks = new AckInterest(context, new Acks());
     }
 
@@ -58,6 +65,7 @@ public final class LedConsumers implements StreamEvents {
 
     public void start() {
         serving = true;
+        counts.restart();
         subscribe();
         active.forEach(leader -> leader.start(this::release));
         adoptAll();
@@ -75,6 +83,7 @@ public final class LedConsumers implements StreamEvents {
         active.forEach(leader -> leader.stop(reason));
         inactivity.clear();
         watches.clear();
+        counts.restart();
     }
 
     /** Sets the timers again: the stream rests no more, or a suspension of the account began or ended. */
@@ -145,6 +154,7 @@ public final class LedConsumers implements StreamEvents {
         ConsumerConfig config = consumer.config();
         String subject = config.deliverSubject();
         if (!consumer.pending().isEmpty()
+                || consumer.hasDeadLetterWork()
                 || context.pauseRemaining(config) > 0
                 || config.replayPolicy() == ReplayPolicy.ORIGINAL
                 || (!subject.isEmpty() && context.account().hasInterest(Subjects.fromUtf8(subject)))) {
@@ -155,7 +165,7 @@ public final class LedConsumers implements StreamEvents {
     }
 
     private ConsumerLeader activate(ConsumerState consumer) {
-        return activate(new ConsumerLeader(context, consumer));
+        return activate(new ConsumerLeader(context, consumer, counts));
     }
 
     private ConsumerLeader activate(ConsumerLeader leader) {
@@ -229,6 +239,7 @@ public final class LedConsumers implements StreamEvents {
             leader.stop("Consumer Deleted");
         }
         inactivity.remove(state.name());
+        counts.remove(state.name());
         watches.remove(state.name());
         subscribe();
     }
@@ -244,7 +255,7 @@ public final class LedConsumers implements StreamEvents {
     public ConsumerLeader get(String name) {
         ConsumerLeader leader = active.get(name);
         ConsumerState committed = leader == null ? committed(name) : null;
-        return committed == null ? leader : new ConsumerLeader(context, committed);
+        return committed == null ? leader : new ConsumerLeader(context, committed, counts);
     }
 
     /** What {@link #get} answers for each name in order, looked up one by one, so that it may be read over several turns. */
@@ -310,6 +321,57 @@ public final class LedConsumers implements StreamEvents {
         }
         leader.pull(reply, body);
         inactivity.used(leader);
+    }
+
+    /** The consumer of this name, made active; null when there is none, or nothing can be changed here now. */
+    public ConsumerLeader activated(String name) {
+        if (!serving || context.held().getAsBoolean() || committed(name) == null) {
+            return null;
+        }
+        ConsumerLeader leader = active.get(name);
+        return leader == null ? activate(machine.consumer(name)) : leader;
+    }
+
+    /**
+     * The status of a consumer that {@link #get} answered.
+     *
+     * @param undelivered its {@link ConsumerLeader#numPending}; -1 when that is not known
+     * @param after the key of the pending set behind which the list of pending messages begins
+     */
+    public ConsumerStatus status(ConsumerLeader consumer, long undelivered, long after, int limit) {
+        Diagnosis diagnosis = consumer.diagnosis(undelivered);
+        ConsumerState live = consumer.live();
+        boolean hasLetters = live.deadLetters() != null || live.features().hasDeadLetters();
+        ConsumerStatus.DeadLetters letters = hasLetters ? consumer.deadLetters().letterStatus() : null;
+        Diagnosis.Stall stall = diagnosis.stall(letters);
+        List<ConsumerStatus.Pending> pending = new ArrayList<>();
+        PendingSet.Entry entry = live.pending().from(after + 1);
+        long last = after;
+        for (; entry != null && pending.size() < limit; entry = entry.next()) {
+            pending.add(diagnosis.pending(entry));
+            last = entry.streamSequence();
+        }
+        AckCounts counted = counts.shown(consumer.name());
+        return new ConsumerStatus(
+                context.streamName(),
+                consumer.name(),
+                stall.reason(),
+                stall.detail(),
+                counted.acks(),
+                counted.naks(),
+                counted.terms(),
+                counted.redeliveries(),
+                GoTime.instant(counts.since(live)),
+                counted.latency(),
+                letters,
+                hasLetters ? consumer.deadLetters().redriveStatus() : null,
+                pending,
+                entry == null || limit == 0 ? null : Long.toString(last));
+    }
+
+    /** Runs a read on the pool, in turn with those of the account's consumers, and then {@code done} on the loop. */
+    public void readCold(Runnable read, Runnable done) {
+        context.shared().coldReads().read(context.account().name(), read, done);
     }
 
     /** The configuration of a consumer that {@link #get} finds, or null. */

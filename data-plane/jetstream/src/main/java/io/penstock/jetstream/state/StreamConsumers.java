@@ -4,7 +4,9 @@ import io.penstock.jetstream.state.consumer.ConsumerOps;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.consumer.ConsumerTable;
+import io.penstock.jetstream.state.consumer.DeadLetterOps;
 import io.penstock.jetstream.state.consumer.PendingSet;
+import io.penstock.jetstream.state.consumer.RedrivenMessage;
 import io.penstock.jetstream.state.consumer.StartSearches;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.jetstream.AckPolicy;
@@ -134,7 +136,7 @@ final class StreamConsumers {
             }
             case ConsumerOps.ACK -> {
                 long sequence = in.varint();
-                if (consumer.ack(sequence, now)) {
+                if (consumer.ack(sequence, now) && sequence < RedrivenMessage.FIRST_KEY) {
                     retention.acknowledged(sequence);
                 }
             }
@@ -145,7 +147,9 @@ final class StreamConsumers {
                 consumer.defer(sequence, now + in.varint());
             }
             case ConsumerOps.SKIP -> consumer.skipTo(consumer.deliveredStream() + in.varint());
-            default -> throw new IllegalStateException("unknown consumer operation " + op);
+            case ConsumerOps.HOLD -> consumer.hold(consumer.deliveredStream() + in.varint());
+            case ConsumerOps.DELIVER_HELD -> consumer.deliverHeld(in.varint(), now, now + consumer.ackWait(1));
+            default -> DeadLetterOps.apply(consumer, op, in, retention::acknowledged);
         }
     }
 }

@@ -50,6 +50,11 @@ public final class Scrape {
         add(new Family(name, help, true), nanos / 1e9, labels);
     }
 
+    /** A gauge of seconds. */
+    public void duration(String name, String help, long nanos, String... labels) {
+        add(new Family(name, help, false), nanos / 1e9, labels);
+    }
+
     public void info(String name, String help, String... labels) {
         others.add(new InfoSnapshot(
                 new MetricMetadata(name, help), List.of(new InfoDataPointSnapshot(Labels.of(labels)))));

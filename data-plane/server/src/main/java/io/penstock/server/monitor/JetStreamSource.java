@@ -1,6 +1,7 @@
 package io.penstock.server.monitor;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.jetstream.JetStreamStats;
 import io.penstock.jetstream.StorageFigures;
 import io.penstock.jetstream.account.MemoryLedger;
 import io.penstock.server.metrics.LatencyHistograms;
@@ -86,5 +87,11 @@ public interface JetStreamSource {
 
     /** One stream's figures. */
     record StreamFigures(
-            String account, String name, long messages, long bytes, long firstSequence, long lastSequence) {}
+            String account,
+            String name,
+            long messages,
+            long bytes,
+            long firstSequence,
+            long lastSequence,
+            JetStreamStats.Activity activity) {}
 }

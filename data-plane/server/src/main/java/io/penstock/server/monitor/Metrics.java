@@ -157,12 +157,7 @@ final class Metrics {
         storage(jetStream.storage());
         memory.jetStream(jetStream.memory());
         jetStream.latencies().addTo(scrape);
-        for (JetStreamSource.StreamFigures stream : jetStream.streams()) {
-            String[] labels = {"account", stream.account(), "stream", stream.name()};
-            gauge("penstock_stream_messages", "Messages in the stream.", stream.messages(), labels);
-            gauge("penstock_stream_bytes", "Bytes in the stream.", stream.bytes(), labels);
-            gauge("penstock_stream_last_sequence", "Sequence of the newest message.", stream.lastSequence(), labels);
-        }
+        jetStream.streams().forEach(new StreamMetrics(scrape)::add);
     }
 
     private void storage(StorageFigures figures) {

@@ -10,6 +10,7 @@ import io.penstock.jetstream.api.request.DryRun;
 import io.penstock.jetstream.api.request.Requests;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.config.ConsumerConfigRules;
+import io.penstock.jetstream.config.DeadLetterRights;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.config.StreamConfigRules;
 import io.penstock.jetstream.consumer.ConsumerLeader;
@@ -20,6 +21,7 @@ import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.consumer.ConsumerFeatures;
 import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.header.Headers;
@@ -38,6 +40,8 @@ import io.penstock.protocol.jetstream.StreamConfig;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Random;
 import java.util.function.Consumer;
 
@@ -47,8 +51,15 @@ public final class ConsumerChanges {
     private static final String CREATED = "consumer_create_response";
     private static final String RESET = "consumer_reset_response";
 
+    /** Beyond so many of an account at a time, a check for loops leaves other consumers out. */
+    private static final int MOST_LOOP_CHECKS = 256;
+
     private final JetStreamOptions options;
     private final ComingHaAssets coming = new ComingHaAssets();
+
+    /** By account, the loop checks that wait for other streams. */
+    private final Map<String, Integer> loopChecks = new HashMap<>();
+
     private final SourcingConsumers sourcing = new SourcingConsumers();
 
     public ConsumerChanges(JetStreamOptions options) {
@@ -87,7 +98,7 @@ public final class ConsumerChanges {
         }
         StreamLeader stream = Calls.stream(call, streamName);
         if (!ConsumerRules.counts(asked)) {
-            SourcingConsumers.checkIdentity(call, stream.machine());
+            SourcingConsumers.checkIdentity(call, stream);
             asked = SourcingConsumers.adapt(
                     asked,
                     stream.machine(),
@@ -131,17 +142,46 @@ public final class ConsumerChanges {
         ConsumerTiers tiers = new ConsumerTiers(options, account, parent);
         ConsumerConfig config =
                 new ConsumerConfigRules(options, tiers.limits(asked), parent, request.pedantic()).check(asked);
-        String feature = ConsumerConfigRules.newFeature(config);
-        if (feature != null && !stream.group().clusterUpToDate()) {
-            throw JsError.CONSUMER_CREATE.raise(
-                    feature + " can be used once all nodes of the cluster run this release");
-        }
+        ConsumerConfigRules.checkRelease(config, stream.group().clusterUpToDate());
         String id = name.isEmpty() ? freeName(stream, account.host().random()) : name;
         if (id.getBytes(StandardCharsets.UTF_8).length > StreamConfigRules.MAX_NAME) {
             throw JsError.CONSUMER_NAME_TOO_LONG.raise(StreamConfigRules.MAX_NAME);
         }
         ConsumerAction action = request.action() == null ? ConsumerAction.CREATE_OR_UPDATE : request.action();
-        int limit = tiers.mostWith(stream.machine(), config);
+        ConsumerState existing = stream.machine().consumer(id);
+        boolean unchanged =
+                existing != null && existing.config().equals(ConsumerRules.keepingPause(existing.config(), config));
+        if (unchanged || !ConsumerFeatures.of(config).hasDeadLetters()) {
+            admit(call, stream, id, config, action);
+        } else {
+            DeadLetterRights.checkSubject(call.origin(), account.name(), config);
+            admitUnlessLoop(call, stream, id, config, action);
+        }
+    }
+
+    private void admitUnlessLoop(
+            ApiCall call, StreamLeader stream, String id, ConsumerConfig config, ConsumerAction action) {
+        String account = call.account().name();
+        boolean asks = loopChecks.merge(account, 1, Integer::sum) <= MOST_LOOP_CHECKS;
+        LoopCheck.run(stream, id, config, asks, refusal -> {
+            loopChecks.computeIfPresent(account, (_, count) -> count == 1 ? null : count - 1);
+            if (refusal != null) {
+                Responder.error(call, CREATED, refusal);
+            } else if (Calls.stillLed(call, CREATED, stream)) {
+                try {
+                    admit(call, stream, id, config, action);
+                } catch (JsException e) {
+                    Responder.error(call, CREATED, e.error());
+                }
+            }
+        });
+    }
+
+    /** Holds a checked configuration against the other consumers and the limits. */
+    private void admit(ApiCall call, StreamLeader stream, String id, ConsumerConfig config, ConsumerAction action) {
+        HostedAccount account = call.account();
+        StreamConfig parent = ClusterViews.config(stream.group(), stream.machine());
+        int limit = new ConsumerTiers(options, account, parent).mostWith(stream.machine(), config);
         boolean exists = precheck(stream, id, config, action, limit);
         byte[] body = new ByteWriter(512)
                 .text(id)
@@ -217,7 +257,7 @@ public final class ConsumerChanges {
 
     private static void created(ApiCall call, StreamLeader stream, String id, ConsumerConfig config, String action) {
         ConsumerInfos.ofOne(call, CREATED, stream, id, info -> {
-            byte[] headers = ConsumerRules.counts(config) ? Headers.NONE : SourcingConsumers.identity(stream.machine());
+            byte[] headers = ConsumerRules.counts(config) ? Headers.NONE : SourcingConsumers.identity(stream);
             Responder.ok(call, CREATED, headers, info);
             stream.account().advisories().consumer("CREATED", stream.name(), id, action);
             AuditEvents.consumer(call, action, stream.name(), config);
@@ -363,9 +403,8 @@ public final class ConsumerChanges {
                 return;
             }
             ConsumerInfos.ofOne(call, RESET, stream, name, info -> {
-                byte[] headers = SourcingConsumers.asksForIdentity(call)
-                        ? SourcingConsumers.identity(stream.machine())
-                        : Headers.NONE;
+                byte[] headers =
+                        SourcingConsumers.asksForIdentity(call) ? SourcingConsumers.identity(stream) : Headers.NONE;
                 Responder.ok(call, RESET, headers, info.put("reset_seq", sequence.value()));
                 AuditEvents.consumer(call, "update", streamName, config);
             });

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.api.consumer;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.ConsumerViews;
 import io.penstock.jetstream.api.request.Responder;
 import io.penstock.jetstream.consumer.ConsumerLeader;
@@ -72,14 +73,7 @@ final class ConsumerInfos {
     }
 
     private boolean laterStep() {
-        if (stream.equals(call.account().stream(stream.name()))) {
-            return step(Allowance.ofTurn(), stream.ledConsumers()::counted);
-        }
-        // In a cluster the stream may live on under another leader, and the client asks again.
-        if (!stream.group().clustered()) {
-            Responder.error(call, type, JsError.STREAM_NOT_FOUND.of());
-        }
-        return false;
+        return Calls.stillLed(call, type, stream) && step(Allowance.ofTurn(), stream.ledConsumers()::counted);
     }
 
     /** Answers whether another step is needed. */

@@ -6,6 +6,7 @@ import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.Pages;
 import io.penstock.jetstream.api.request.Requests;
 import io.penstock.jetstream.api.request.Responder;
+import io.penstock.jetstream.api.request.ResponseTypes;
 import io.penstock.jetstream.api.request.Views;
 import io.penstock.jetstream.config.ConsumerConfigRules;
 import io.penstock.jetstream.config.JetStreamOptions;
@@ -16,16 +17,23 @@ import io.penstock.jetstream.state.consumer.ConsumerTable;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerConfig;
+import io.penstock.protocol.jetstream.ConsumerStatus;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.JsException;
+import io.penstock.storage.StorageException;
 import java.util.List;
 
 /** Requests that look at consumers, and requests for messages. */
 public final class ConsumerRequests {
     private static final String LISTED = "consumer_list_response";
     private static final String SHOWN = "consumer_info_response";
+
+    private static final int DEFAULT_PENDING_PAGE = 100;
+    private static final int MOST_PENDING_PAGE = 1_000;
 
     private final JetStreamOptions options;
 
@@ -63,6 +71,38 @@ public final class ConsumerRequests {
         ConsumerInfos.ofOne(call, SHOWN, Calls.stream(call, stream), name, info -> Responder.ok(call, SHOWN, info));
     }
 
+    public void status(ApiCall call, String streamName, String name) throws InvalidJsonException {
+        Requests.ConsumerStatusPage page = Calls.optional(call, Requests.ConsumerStatusPage.class, true);
+        int limit = page.limit() == null ? DEFAULT_PENDING_PAGE : page.limit();
+        if (limit < 0 || limit > MOST_PENDING_PAGE) {
+            throw badRequest("limit must be from 0 to " + MOST_PENDING_PAGE);
+        }
+        long after = cursor(page.after());
+        StreamLeader stream = Calls.stream(call, streamName);
+        ConsumerInfos.ofOne(call, ResponseTypes.CONSUMER_STATUS, stream, name, info -> {
+            try {
+                ConsumerStatus status = stream.ledConsumers()
+                        .status(consumer(stream, name), info.path("num_pending").asLong(), after, limit);
+                Responder.ok(call, ResponseTypes.CONSUMER_STATUS, JetStreamJson.tree(status));
+            } catch (StorageException e) {
+                Responder.failed(call, ResponseTypes.CONSUMER_STATUS, e);
+            }
+        });
+    }
+
+    private static long cursor(String after) {
+        try {
+            return after == null || after.isEmpty() ? 0 : Math.clamp(Long.parseLong(after), 0, Long.MAX_VALUE - 1);
+        } catch (NumberFormatException e) {
+            throw badRequest("after must be the next of the page before");
+        }
+    }
+
+    static JsException badRequest(String cause) {
+        ApiError error = JsError.BAD_REQUEST.of();
+        return new JsException(new ApiError(error.code(), error.errCode(), error.description() + ": " + cause));
+    }
+
     public void unpin(ApiCall call, String streamName, String name) throws InvalidJsonException {
         String group = JetStreamJson.readOne(call.body(), Requests.Unpin.class).group();
         if (group == null || group.isEmpty()) {
@@ -93,15 +133,15 @@ public final class ConsumerRequests {
         StreamLeader owner = call.account().stream(stream);
         ConsumerConfig config = owner == null ? null : owner.ledConsumers().config(name);
         if (config == null) {
-            status(call, "503", "Nats-Subject: " + Subjects.toUtf8(call.subject()) + "\r\n");
+            refusePull(call, "503", "Nats-Subject: " + Subjects.toUtf8(call.subject()) + "\r\n");
         } else if (config.deliverSubject().isEmpty() && Calls.levelTooHigh(call)) {
-            status(call, "412 Required Api Level", "");
+            refusePull(call, "412 Required Api Level", "");
         } else {
             owner.ledConsumers().pull(name, call.reply(), call.body());
         }
     }
 
-    private static void status(ApiCall call, String status, String lines) {
+    private static void refusePull(ApiCall call, String status, String lines) {
         call.account().send(call.reply(), null, Headers.status(status, lines), Headers.NONE);
     }
 }

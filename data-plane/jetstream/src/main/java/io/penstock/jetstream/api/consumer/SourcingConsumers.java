@@ -4,12 +4,12 @@ import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
-import io.penstock.protocol.jetstream.NatsHash;
 import io.penstock.protocol.jetstream.RetentionPolicy;
 import java.util.HashMap;
 import java.util.Map;
@@ -64,10 +64,10 @@ final class SourcingConsumers {
     }
 
     /** Refuses a request that is meant for an earlier stream of this name. */
-    static void checkIdentity(ApiCall call, StreamMachine stream) {
+    static void checkIdentity(ApiCall call, StreamLeader stream) {
         String expected = Headers.value(call.headers(), IDENTITY);
-        if (expected != null && !expected.isEmpty() && !expected.equals(NatsHash.identity(stream.created()))) {
-            throw JsError.CONSUMER_STREAM_IDENTITY_MISMATCH.raise(NatsHash.identity(stream.created()));
+        if (expected != null && !expected.isEmpty() && !expected.equals(stream.identity())) {
+            throw JsError.CONSUMER_STREAM_IDENTITY_MISMATCH.raise(stream.identity());
         }
     }
 
@@ -76,8 +76,8 @@ final class SourcingConsumers {
     }
 
     /** The header block that tells the stream's identity. */
-    static byte[] identity(StreamMachine stream) {
-        return Headers.of(IDENTITY + ": " + NatsHash.identity(stream.created()) + "\r\n");
+    static byte[] identity(StreamLeader stream) {
+        return Headers.of(IDENTITY + ": " + stream.identity() + "\r\n");
     }
 
     /**

@@ -62,6 +62,19 @@ public final class Calls {
         return stream;
     }
 
+    /** Whether a request that had to wait may go on with its stream. If not, it is answered where that is this node's task. */
+    public static boolean stillLed(ApiCall call, String type, StreamLeader stream) {
+        if (stream.equals(call.account().stream(stream.name()))
+                && call.account().client() != null) {
+            return true;
+        }
+        // In a cluster the stream may live on under another leader, and the client asks again.
+        if (!stream.group().clustered()) {
+            Responder.error(call, type, JsError.STREAM_NOT_FOUND.of());
+        }
+        return false;
+    }
+
     /** Reads a body that may be left out: nothing, and what is no JSON object or array, reads as an empty object. */
     public static <T> T optional(ApiCall call, Class<T> type, boolean strict) throws InvalidJsonException {
         byte[] body = isObject(call.body()) ? call.body() : new byte[] {'{', '}'};

@@ -39,9 +39,9 @@ public final class ConsumerViews {
                 GoTime.instant(consumer.created()),
                 config(ClusterViews.config(group, stream), consumer, versions),
                 new SequenceInfo(
-                        consumer.deliveredConsumer(), consumer.deliveredStream(), time(consumer.deliveredAt())),
+                        consumer.deliveredConsumer(), consumer.highestDelivered(), time(consumer.deliveredAt())),
                 new SequenceInfo(consumer.ackFloorConsumer(), consumer.ackFloorStream(), time(consumer.ackedAt())),
-                consumer.pending().size(),
+                consumer.ackPending(),
                 (int) consumer.redelivered(),
                 led == null ? 0 : led.numWaiting(),
                 led == null ? 0 : led.numPending(),

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import io.penstock.protocol.jetstream.ConsumerAction;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import java.time.Instant;
+import java.util.List;
 
 /** The bodies of requests that are not configurations. */
 public final class Requests {
@@ -42,6 +43,23 @@ public final class Requests {
     public record Pause(@JsonProperty("pause_until") Instant pauseUntil) {}
 
     public record Unpin(@JsonProperty("group") String group) {}
+
+    /** @param limit null for the default */
+    public record ConsumerStatusPage(
+            @JsonProperty("after") String after,
+            @JsonProperty("limit") Integer limit) {}
+
+    public record RedriveRequest(
+            @JsonProperty("sequences") List<Long> sequences,
+            @JsonProperty("all") boolean all,
+            @JsonProperty("cancel") boolean cancel,
+            @JsonProperty("dry_run") boolean dryRun,
+            @JsonProperty("rate") long rate,
+            @JsonProperty("subject") String subject) {
+        public RedriveRequest {
+            subject = subject == null ? "" : subject.strip();
+        }
+    }
 
     public record Reset(@JsonProperty("seq") long seq) {}
 }

@@ -8,11 +8,15 @@ public final class ResponseTypes {
 
     public static final String STREAM_SUBJECTS = "stream_subjects_response";
 
+    public static final String CONSUMER_STATUS = "consumer_status_response";
+    public static final String CONSUMER_REDRIVE = "consumer_redrive_response";
+
     public static final String STREAM_STATUS = "stream_status_response";
     public static final String STREAM_SCHEDULES = "stream_schedules_response";
 
     /** The answers to requests that only Penstock has. */
-    static final Set<String> OWN = Set.of(STREAM_SUBJECTS, STREAM_STATUS, STREAM_SCHEDULES);
+    static final Set<String> OWN =
+            Set.of(STREAM_SUBJECTS, STREAM_STATUS, STREAM_SCHEDULES, CONSUMER_STATUS, CONSUMER_REDRIVE);
 
     private ResponseTypes() {}
 
@@ -44,6 +48,8 @@ public final class ResponseTypes {
                     case "CREATE", "DURABLE" -> "consumer_create_response";
                     case "NAMES", "LIST", "INFO", "DELETE", "PAUSE", "RESET", "UNPIN" ->
                         "consumer_" + verb.toLowerCase(Locale.ROOT) + "_response";
+                    case "STATUS" -> CONSUMER_STATUS;
+                    case "REDRIVE" -> CONSUMER_REDRIVE;
                     case "LEADER" -> "consumer_leader_stepdown_response";
                     case "PEER" -> peerType("consumer", tokens);
                     default -> "system_response";

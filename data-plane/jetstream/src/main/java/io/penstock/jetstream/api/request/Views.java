@@ -116,7 +116,7 @@ public final class Views {
     }
 
     private static StreamStateInfo state(StreamMachine machine, Map<String, Long> subjects, List<Long> deleted) {
-        return state(machine.store().state(), machine.consumers().size(), subjects, deleted)
+        return state(machine.store().state(), machine.consumerTable().listed(), subjects, deleted)
                 .withLost(machine.lost().shown());
     }
 

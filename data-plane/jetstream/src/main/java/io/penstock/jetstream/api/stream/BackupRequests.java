@@ -17,6 +17,7 @@ import io.penstock.jetstream.backup.Sessions;
 import io.penstock.jetstream.backup.SnapshotRequest;
 import io.penstock.jetstream.backup.Snapshots;
 import io.penstock.jetstream.config.ConsumerConfigRules;
+import io.penstock.jetstream.config.DeadLetterRights;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.GroupHosts;
@@ -26,11 +27,13 @@ import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.InvalidJsonException;
 import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.function.UnaryOperator;
 
 /** Requests that take a backup of a stream, and that bring a stream back from one. */
 public final class BackupRequests {
@@ -100,7 +103,7 @@ public final class BackupRequests {
         restores.begin(
                 new Restores.Request(call.account().context(), solo.context(), call.body(), call.origin()),
                 target,
-                terms(call.account(), target.config()),
+                terms(call, target.config(), solo.context().clusterUpToDate()),
                 subject -> Responder.ok(call, RESTORE, JetStreamJson.object().put("deliver_subject", subject)),
                 (subject, reply, info, error) -> restored(lastChunk(call, subject, reply), name, info, error));
     }
@@ -120,11 +123,18 @@ public final class BackupRequests {
         }
     }
 
-    private Restores.Terms terms(HostedAccount account, StreamConfig config) {
+    private Restores.Terms terms(ApiCall call, StreamConfig config, boolean clusterUpToDate) {
+        HostedAccount account = call.account();
         JetStreamLimits limits = Resources.limits(account.context(), config.numReplicas());
         long most = config.storage() == StorageType.MEMORY ? limits.memoryBytes() : limits.storageBytes();
         ConsumerConfigRules rules = new ConsumerConfigRules(options, limits, config, false);
+        UnaryOperator<ConsumerConfig> check = given -> {
+            ConsumerConfig consumer = rules.checkRestored(given);
+            ConsumerConfigRules.checkRelease(consumer, clusterUpToDate);
+            DeadLetterRights.checkSubject(call.origin(), account.name(), consumer);
+            return consumer;
+        };
         return new Restores.Terms(
-                rules::check, new ConsumerTiers(options, account, config).mostInAll(), most < 0 ? -1 : most + SLACK);
+                check, new ConsumerTiers(options, account, config).mostInAll(), most < 0 ? -1 : most + SLACK);
     }
 }

@@ -78,12 +78,12 @@ public final class AckDeadlines {
 
     private boolean note(long sequence, int deliveries, long deadline, boolean queued) {
         if (matters(deliveries, queued)) {
-            earliest = Math.min(earliest, deadline);
+            earliest = Math.min(earliest, queued ? context.loop().steady() : deadline);
         }
         return true;
     }
 
-    /** A message that is queued already has a deadline only if it is then given up. */
+    /** A message that is queued already matters only if it is to be given up, as after max_deliver was lowered. */
     private boolean matters(int deliveries, boolean queued) {
         return !queued || progress.live().exhausts(deliveries);
     }
@@ -99,7 +99,7 @@ public final class AckDeadlines {
         }
         LongArrayList due = new LongArrayList();
         cursor = progress.live().pending().scan(cursor, SCANNED_PER_SLICE, (sequence, deliveries, deadline, queued) -> {
-            if (deadline > now) {
+            if (deadline > now && !queued) {
                 return note(sequence, deliveries, deadline, queued);
             }
             if (matters(deliveries, queued)) {

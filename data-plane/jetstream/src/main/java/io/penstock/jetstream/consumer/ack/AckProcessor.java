@@ -4,9 +4,13 @@ import io.penstock.jetstream.account.Advisories;
 import io.penstock.jetstream.consumer.context.Allowance;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
+import io.penstock.jetstream.state.consumer.DeadLetter;
+import io.penstock.jetstream.state.consumer.DeadLetterOps;
 import io.penstock.jetstream.state.consumer.PendingSet;
-import io.penstock.protocol.SubjectFilter;
+import io.penstock.jetstream.state.consumer.RedrivenMessage;
+import io.penstock.jetstream.state.index.LongTable;
 import io.penstock.protocol.jetstream.AckPolicy;
+import java.util.function.Supplier;
 
 /**
  * What becomes of one consumer's messages after their delivery: acknowledgements, timeouts, and removal from the stream.
@@ -21,20 +25,34 @@ public final class AckProcessor {
     private final ConsumerContext context;
     private final ProgressWriter progress;
     private final Runnable wake;
+    private final Supplier<AckCounts> countsOnDemand;
     private final RedeliveryQueue redeliveries = new RedeliveryQueue();
     private final AckDeadlines deadlines;
     private final CumulativeAcks cumulative;
 
+    /** Null until something is counted. */
+    private AckCounts counts;
+
+    /** Null while no message is or can be held. */
+    private KeyOrder order;
+
+    /** Where a deadline was moved: rows of the sequence, its last delivery by the steady clock, and 1 after a nak. */
+    private LongTable deferred;
+
     /** From this sequence on, pending messages may have been purged; 0 when none may. */
     private long purgedFrom;
 
-    /** @param wake is run when there may be something to deliver */
-    public AckProcessor(ConsumerContext context, ProgressWriter progress, Runnable wake) {
+    /** @param wake is run when there may be something to deliver, or a new dead letter */
+    public AckProcessor(ConsumerContext context, ProgressWriter progress, Supplier<AckCounts> counts, Runnable wake) {
         this.context = context;
         this.progress = progress;
         this.wake = wake;
-        this.cumulative = new CumulativeAcks(context, progress, wake);
+        this.countsOnDemand = counts;
         this.deadlines = new AckDeadlines(context, progress, this::overdue);
+        this.cumulative = new CumulativeAcks(context, progress, messages -> {
+            counts().acked(messages);
+            wake.run();
+        });
     }
 
     public AckDeadlines deadlines() {
@@ -45,44 +63,76 @@ public final class AckProcessor {
     public void reset() {
         redeliveries.clear();
         cumulative.drop();
+        order = null;
+        deferred = null;
     }
 
     /** The consumer stops here. */
     public void stop() {
+        counts = null;
         cumulative.drop();
+    }
+
+    /** The order of the held messages; null when the consumer has no key token and holds none. */
+    public KeyOrder order() {
+        int token = progress.features().keyToken();
+        if (token == 0 && pending().held() == 0) {
+            order = null;
+        } else if (order == null || order.keyToken() != token) {
+            order = new KeyOrder(context, progress);
+        }
+        return order;
     }
 
     // --- acknowledgements -----------------------------------------------------------------------------------------
 
-    /** Takes the acknowledgement of a message that was delivered. */
-    public void acknowledge(AckSubject ack, AckBody body) {
-        long sequence = ack.streamSequence();
-        switch (body.kind()) {
-            case ACK, NEXT -> ack(sequence);
-            case NAK -> nak(ack, body.delayNanos());
-            case PROGRESS -> inProgress(pending().get(sequence));
-            case TERM -> {
-                if (terminate(pending().get(sequence), body.argument())) {
-                    ack(sequence); // With ack policy all, the earlier messages are done too.
-                }
+    /**
+     * Takes the acknowledgement of a message that was delivered.
+     *
+     * @param entry null when the message is not pending
+     */
+    public void acknowledge(PendingSet.Entry entry, AckSubject ack, AckBody body) {
+        if (entry != null && entry.dead()) {
+            // The dead-letter stream may have it already.
+            return;
+        }
+        if (body.kind() == AckBody.Kind.ACK || body.kind() == AckBody.Kind.NEXT) {
+            ack(entry, entry == null ? ack.streamSequence() : entry.streamSequence());
+        } else if (entry != null) {
+            switch (body.kind()) {
+                case NAK -> nak(entry, ack, body.delayNanos());
+                case PROGRESS -> inProgress(entry);
+                case TERM -> term(entry, body.argument());
+                case ACK, NEXT, UNKNOWN -> {}
             }
-            case UNKNOWN -> {}
         }
     }
 
-    private void ack(long sequence) {
-        AckSampler.report(context, progress.live(), sequence);
-        if (progress.live().config().ackPolicy() == AckPolicy.ALL) {
+    private void ack(PendingSet.Entry entry, long sequence) {
+        if (entry != null) {
+            long taken = Math.max(0, context.loop().steady() - deliveredAt(entry));
+            counts().took(taken);
+            AckSampler.report(context, progress.live(), entry, taken);
+        }
+        if (isCumulative(sequence)) {
             ackAll(sequence);
         } else if (progress.ack(sequence)) {
-            wake.run();
+            counts().acked(1);
+            finished(sequence);
         }
+    }
+
+    private boolean isCumulative(long sequence) {
+        return progress.live().config().ackPolicy() == AckPolicy.ALL && sequence < RedrivenMessage.FIRST_KEY;
     }
 
     /** Acknowledges a message that was delivered, and all before it. */
     public void ackAll(long sequence) {
         if (sequence > 0) {
             cumulative.ack(sequence);
+        }
+        while (deferred != null && deferred.get(deferred.first(), 0) <= sequence) {
+            forgetDeferred(deferred.get(deferred.first(), 0));
         }
     }
 
@@ -91,15 +141,20 @@ public final class AckProcessor {
         cumulative.afterAll(action);
     }
 
-    private void nak(AckSubject ack, long delayNanos) {
-        long sequence = ack.streamSequence();
-        if (!pending().contains(sequence)) {
+    private void nak(PendingSet.Entry entry, AckSubject ack, long delayNanos) {
+        long sequence = entry.streamSequence();
+        if (progress.features().keyToken() > 0 && ack.deliveries() < entry.deliveries()) {
+            // Another worker has the message by now.
             return;
         }
-        advisories().naked(context.streamName(), name(), ack.consumerSequence(), sequence, ack.deliveries());
-        if (delayNanos > 0) {
+        counts().naked();
+        advisories()
+                .naked(context.streamName(), name(), ack.consumerSequence(), ack.streamSequence(), ack.deliveries());
+        if (progress.features().hasDeadLetters() && progress.live().exhausts(entry.deliveries())) {
+            giveUp(entry);
+        } else if (delayNanos > 0) {
             pending().queue(sequence, false);
-            deadlines.watch(progress.defer(sequence, delayNanos));
+            defer(entry, delayNanos, true);
         } else {
             redeliveries.add(pending(), sequence);
             progress.due(sequence);
@@ -108,24 +163,71 @@ public final class AckProcessor {
     }
 
     private void inProgress(PendingSet.Entry entry) {
-        if (entry != null && !entry.queued()) {
-            long wait = progress.live().ackWait(entry.deliveries());
-            deadlines.watch(progress.defer(entry.streamSequence(), wait));
+        if (!entry.queued()) {
+            defer(entry, progress.live().ackWait(entry.deliveries()), false);
         }
     }
 
-    /** Answers false when there is no entry. */
-    private boolean terminate(PendingSet.Entry entry, String reason) {
-        if (entry == null) {
-            return false;
+    private void defer(PendingSet.Entry entry, long nanos, boolean naked) {
+        long deliveredAt = deliveredAt(entry);
+        if (deferred == null) {
+            deferred = LongTable.ofWidth(3);
         }
+        int at = deferred.add(entry.streamSequence());
+        deferred.set(at, 1, deliveredAt);
+        deferred.set(at, 2, naked ? 1 : 0);
+        deadlines.watch(progress.defer(entry.streamSequence(), nanos));
+    }
+
+    /** When a message was last delivered, by the steady clock. An earlier leader's in-progress acks count as deliveries. */
+    public long deliveredAt(PendingSet.Entry entry) {
+        int at = deferred == null ? LongTable.NONE : deferred.find(entry.streamSequence());
+        return at == LongTable.NONE
+                ? entry.deadline() - progress.live().ackWait(entry.deliveries())
+                : deferred.get(at, 1);
+    }
+
+    /** Whether a message waits for the delay of a nak that this leader got. */
+    public boolean isDelayed(PendingSet.Entry entry) {
+        int at = deferred == null ? LongTable.NONE : deferred.find(entry.streamSequence());
+        return at != LongTable.NONE && deferred.get(at, 2) == 1;
+    }
+
+    private void forgetDeferred(long sequence) {
+        if (deferred != null && deferred.removeKey(sequence) && deferred.isEmpty()) {
+            deferred = null;
+        }
+    }
+
+    private void term(PendingSet.Entry entry, String reason) {
         long sequence = entry.streamSequence();
-        progress.ack(sequence);
+        counts().terminated();
+        reportTerminated(entry, reason);
+        if (progress.features().hasDeadLetters()) {
+            progress.write(DeadLetterOps.giveUp(sequence, DeadLetter.Reason.TERMINATED, DeadLetter.detailOf(reason)));
+        } else {
+            progress.ack(sequence);
+        }
+        finished(sequence);
+        if (isCumulative(sequence)) {
+            ackAll(sequence);
+        }
+    }
+
+    private void reportTerminated(PendingSet.Entry entry, String reason) {
+        long sequence = progress.live().shownSequence(entry.streamSequence());
         advisories()
                 .terminated(
                         context.streamName(), name(), entry.consumerSequence(), sequence, entry.deliveries(), reason);
+    }
+
+    /** No client will get this message again. */
+    private void finished(long sequence) {
+        forgetDeferred(sequence);
+        if (order != null) {
+            order.finished(sequence);
+        }
         wake.run();
-        return true;
     }
 
     // --- redeliveries ---------------------------------------------------------------------------------------------
@@ -139,17 +241,25 @@ public final class AckProcessor {
             giveUp(entry);
         } else {
             redeliveries.add(pending(), sequence);
+            wake.run();
         }
-        wake.run();
     }
 
     private void giveUp(PendingSet.Entry entry) {
-        progress.exhaust(entry.streamSequence());
-        advisories().maxDeliveries(context.streamName(), name(), entry.streamSequence(), entry.deliveries());
+        long sequence = entry.streamSequence();
+        advisories()
+                .maxDeliveries(
+                        context.streamName(), name(), progress.live().shownSequence(sequence), entry.deliveries());
+        if (progress.features().hasDeadLetters()) {
+            progress.write(DeadLetterOps.giveUp(sequence, DeadLetter.Reason.MAX_DELIVER, ""));
+        } else {
+            progress.exhaust(sequence);
+        }
+        finished(sequence);
     }
 
     /**
-     * The next message to hand out again: pending, held, and not delivered too often. Null when there is none or the
+     * The next message to hand out again: pending, stored, and not delivered too often. Null when there is none or the
      * allowance is used up.
      */
     public PendingSet.Entry nextRedelivery(Allowance allowance) {
@@ -159,7 +269,7 @@ public final class AckProcessor {
                 return null;
             }
             boolean exhausted = progress.live().exhausts(entry.deliveries());
-            if (!exhausted && held(entry.streamSequence())) {
+            if (!exhausted && progress.exists(entry.streamSequence())) {
                 return entry;
             }
             redeliveries.remove(pending(), entry);
@@ -167,30 +277,77 @@ public final class AckProcessor {
             if (exhausted) {
                 giveUp(entry);
             } else {
-                terminate(entry, "Message deleted by stream limits");
+                drop(entry, "Message deleted by stream limits");
             }
         }
     }
 
-    /** The entry that {@link #nextRedelivery} answered went out. */
-    public void redelivered(PendingSet.Entry entry, long now) {
+    /** The held message to hand out next; null when none may go or the allowance is used up. */
+    public PendingSet.Entry nextHeld(KeyOrder held, Allowance allowance) {
+        for (long sequence = held.nextReady(); sequence != 0 && allowance.remains(); sequence = held.nextReady()) {
+            PendingSet.Entry entry = pending().get(sequence);
+            if (entry == null) {
+                held.finished(sequence);
+            } else if (progress.exists(sequence)) {
+                return entry;
+            } else {
+                drop(entry, DELETED);
+            }
+            allowance.spend(1);
+        }
+        return null;
+    }
+
+    /** The entry that {@link #nextRedelivery} or {@link #nextHeld} answered went out. */
+    public void delivered(PendingSet.Entry entry, long now) {
+        if (entry.held()) {
+            order.delivered(entry.streamSequence());
+            deadlines.watch(progress.deliverHeld(entry.streamSequence(), now));
+            return;
+        }
+        counts().redelivered();
+        forgetDeferred(entry.streamSequence());
         redeliveries.remove(pending(), entry);
         deadlines.watch(progress.redeliver(entry, now));
     }
 
-    /** A message went out for the first time. */
-    public void delivered(long sequence, long now) {
+    /** A new message went out. */
+    public void delivered(long sequence, String subject, long now) {
         long deadline = progress.deliver(sequence, now);
         if (progress.live().config().ackPolicy() != AckPolicy.NONE) {
             deadlines.watch(deadline);
         }
+        if (order != null) {
+            order.reached(sequence, subject, false);
+        }
+    }
+
+    /** A new message waits for the earlier ones of its key. */
+    public void hold(long sequence, String subject) {
+        progress.hold(sequence);
+        order.reached(sequence, subject, true);
     }
 
     // --- removed messages -----------------------------------------------------------------------------------------
 
-    /** A message that was delivered is gone from the stream. */
+    /** A message that the consumer had reached is gone from the stream. */
     public void removed(long sequence) {
-        terminate(pending().get(sequence), DELETED);
+        PendingSet.Entry entry = pending().get(sequence);
+        if (entry != null) {
+            drop(entry, DELETED);
+        }
+    }
+
+    /** Ends the wait for a message that is gone. A waiting dead letter is settled when its turn comes. */
+    private void drop(PendingSet.Entry entry, String reason) {
+        if (entry.dead()) {
+            return;
+        }
+        if (!entry.held()) {
+            reportTerminated(entry, reason);
+        }
+        progress.ack(entry.streamSequence());
+        finished(entry.streamSequence());
     }
 
     /** Any of them may be gone; {@link #dropPurged} finds out which. */
@@ -204,19 +361,24 @@ public final class AckProcessor {
             PendingSet.Entry entry = pending().from(purgedFrom);
             purgedFrom = entry == null ? 0 : entry.streamSequence() + 1;
             allowance.spend(1);
-            if (entry != null && !held(entry.streamSequence())) {
-                terminate(entry, DELETED);
+            if (entry != null && !progress.exists(entry.streamSequence())) {
+                drop(entry, DELETED);
                 allowance.spend(ADVISORY_UNITS);
             }
         }
     }
 
-    private boolean held(long sequence) {
-        return context.store().nextSequence(SubjectFilter.ALL, sequence, sequence) != 0;
+    public long memoryBytes() {
+        return redeliveries.memoryBytes()
+                + (order == null ? 0 : order.memoryBytes())
+                + (deferred == null ? 0 : deferred.memoryBytes());
     }
 
-    public long memoryBytes() {
-        return redeliveries.memoryBytes();
+    private AckCounts counts() {
+        if (counts == null) {
+            counts = countsOnDemand.get();
+        }
+        return counts;
     }
 
     private PendingSet pending() {

@@ -19,22 +19,20 @@ final class AckSampler {
         return percent >= 100 || random.nextInt(100) < percent;
     }
 
-    /** Reports the acknowledgement of a message when it is pending and picked. */
-    static void report(ConsumerContext context, ConsumerState consumer, long sequence) {
+    /** Reports the acknowledgement of a pending message when it is picked. */
+    static void report(ConsumerContext context, ConsumerState consumer, PendingSet.Entry entry, long taken) {
         String frequency = consumer.config().sampleFreq();
-        PendingSet.Entry entry = frequency.isEmpty() ? null : consumer.pending().get(sequence);
-        if (entry == null || !picks(frequency, context.group().random())) {
+        if (!picks(frequency, context.group().random())) {
             return;
         }
-        long sent = entry.deadline() - consumer.ackWait(entry.deliveries());
-        long taken = context.loop().steady() - sent;
+
         context.account()
                 .advisories()
                 .acked(
                         context.streamName(),
                         consumer.name(),
                         entry.consumerSequence(),
-                        entry.streamSequence(),
+                        consumer.shownSequence(entry.streamSequence()),
                         taken,
                         entry.deliveries());
     }

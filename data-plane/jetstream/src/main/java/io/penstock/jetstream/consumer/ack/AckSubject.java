@@ -1,11 +1,23 @@
 package io.penstock.jetstream.consumer.ack;
 
+import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.consumer.RedrivenMessage;
+
 /**
  * The subject an acknowledgement is published to: {@code $JS.ACK.<stream>.<consumer>.<deliveries>.<stream
  * sequence>.<consumer sequence>.<time>.<pending>}, or with domain and account hash before the stream.
+ *
+ * @param timeAt where the time begins in the subject
  */
 public record AckSubject(
-        String stream, String consumer, long deliveries, long streamSequence, long consumerSequence, boolean longForm) {
+        String stream,
+        String consumer,
+        long deliveries,
+        long streamSequence,
+        long consumerSequence,
+        boolean longForm,
+        String subject,
+        int timeAt) {
     private static final int SHORT_TOKENS = 9;
     private static final int LONG_TOKENS = 11;
 
@@ -42,7 +54,23 @@ public record AckSubject(
                 deliveries,
                 streamSequence,
                 consumerSequence,
-                tokens >= LONG_TOKENS);
+                tokens >= LONG_TOKENS,
+                subject,
+                consumerSequenceEnd + 1);
+    }
+
+    /** The message's key in the consumer's pending set. A redriven message is known by the time that it shows. */
+    public long key(ConsumerState consumer) {
+        if (consumer.deadLetters() == null) {
+            return streamSequence;
+        }
+        try {
+            long key = RedrivenMessage.FIRST_KEY + Long.parseLong(subject, timeAt, subject.indexOf('.', timeAt), 10);
+            RedrivenMessage message = consumer.redriven(key);
+            return message != null && message.sequence() == streamSequence ? key : streamSequence;
+        } catch (NumberFormatException e) {
+            return streamSequence;
+        }
     }
 
     private static long number(String text, int from, int to) {

@@ -4,6 +4,7 @@ import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongConsumer;
 
 /**
  * Acknowledges all messages up to a sequence. A long run goes into the log in steps, each after the one before is applied,
@@ -14,7 +15,7 @@ final class CumulativeAcks {
 
     private final ConsumerContext context;
     private final ProgressWriter progress;
-    private final Runnable wake;
+    private final LongConsumer acked;
 
     /** The run that is under way, or null. */
     private Run run;
@@ -25,10 +26,11 @@ final class CumulativeAcks {
         private boolean dropped;
     }
 
-    CumulativeAcks(ConsumerContext context, ProgressWriter progress, Runnable wake) {
+    /** @param acked hears how many messages each step acknowledged */
+    CumulativeAcks(ConsumerContext context, ProgressWriter progress, LongConsumer acked) {
         this.context = context;
         this.progress = progress;
-        this.wake = wake;
+        this.acked = acked;
     }
 
     void ack(long sequence) {
@@ -44,8 +46,9 @@ final class CumulativeAcks {
     /** Answers whether the step reached the sequence. */
     private boolean step(long sequence) {
         long end = progress.live().ackAllStep(sequence, MESSAGES_PER_STEP);
+        int before = progress.live().pending().size();
         progress.ackAll(end);
-        wake.run();
+        acked.accept(before - progress.live().pending().size());
         return end == sequence;
     }
 

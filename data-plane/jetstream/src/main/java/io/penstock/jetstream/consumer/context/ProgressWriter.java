@@ -3,10 +3,13 @@ package io.penstock.jetstream.consumer.context;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.consumer.ConsumerFeatures;
 import io.penstock.jetstream.state.consumer.ConsumerOps;
 import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.consumer.DeadLetterOps;
 import io.penstock.jetstream.state.consumer.PendingSet;
 import io.penstock.jetstream.state.header.Headers;
+import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import java.util.ArrayList;
@@ -58,6 +61,42 @@ public final class ProgressWriter {
         live.deliver(sequence, context.loop().now(), deadline);
         written();
         return deadline;
+    }
+
+    public void hold(long sequence) {
+        ops.hold(sequence - live.deliveredStream());
+        live.hold(sequence);
+        written();
+    }
+
+    /** Notes the first delivery of a held message; answers its deadline. */
+    public long deliverHeld(long sequence, long steady) {
+        long deadline = steady + live.ackWait(1);
+        live.deliverHeld(sequence, context.loop().now(), deadline);
+        ops.deliverHeld(sequence);
+        written();
+        return deadline;
+    }
+
+    /** Applies and writes one of the {@link DeadLetterOps}. */
+    public void write(byte[] operation) {
+        ByteReader in = new ByteReader(operation);
+        DeadLetterOps.apply(live, in.u8(), in, _ -> {});
+        ops.add(operation);
+        written();
+    }
+
+    /** Whether the message with this key of the pending set can still be read. */
+    public boolean exists(long sequence) {
+        return live.redriven(sequence) != null
+                || context.store().nextSequence(SubjectFilter.ALL, sequence, sequence) != 0;
+    }
+
+    /** The features that are in force. While an earlier release may lead or follow, none is. */
+    public ConsumerFeatures features() {
+        ConsumerFeatures features = live.features();
+        boolean any = features.keyToken() > 0 || features.hasDeadLetters();
+        return any && !context.group().clusterUpToDate() ? ConsumerFeatures.NONE : features;
     }
 
     /** Notes another delivery; answers its deadline. */
@@ -171,6 +210,8 @@ public final class ProgressWriter {
                 && waiting.isEmpty()
                 && live.pending().isEmpty()
                 && committed.pending().isEmpty()
+                && !live.hasDeadLetterWork()
+                && !committed.hasDeadLetterWork()
                 && committed.deliveredStream() == live.deliveredStream()
                 && committed.deliveredConsumer() == live.deliveredConsumer();
     }

@@ -2,10 +2,12 @@ package io.penstock.jetstream.consumer.delivery;
 
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.consumer.ack.AckProcessor;
+import io.penstock.jetstream.consumer.ack.KeyOrder;
 import io.penstock.jetstream.consumer.context.Allowance;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
 import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.consumer.DeadLetterState;
 import io.penstock.jetstream.state.consumer.PendingSet;
 import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.AckPolicy;
@@ -23,6 +25,9 @@ public final class Delivery {
     /** So many messages may be pending though the account is out of memory: it must be able to drain its streams. */
     private static final int PENDING_WITHOUT_MEMORY = 16;
 
+    /** Nothing new is delivered while so many dead letters wait, whatever max_ack_pending allows. */
+    private static final int MOST_WAITING_DEAD_LETTERS = 1_000;
+
     private static final long MEMORY_RETRY_NANOS = 1_000_000_000L;
 
     private final ConsumerContext context;
@@ -32,6 +37,7 @@ public final class Delivery {
     private final String subjectNames;
     private final MessageCursor cursor;
     private final PendingCount undelivered;
+    private final Outlet outlet;
     private final ReplayPace pace = new ReplayPace();
 
     /** Exactly one of these two is set between start and stop. */
@@ -53,6 +59,7 @@ public final class Delivery {
         this.subjectNames = Subjects.fromUtf8(context.streamName()) + "." + Subjects.fromUtf8(live().name());
         this.cursor = new MessageCursor(context, progress, wake);
         this.undelivered = new PendingCount(context.store());
+        this.outlet = new Outlet(context.account(), progress, wake);
     }
 
     public void start() {
@@ -60,18 +67,19 @@ public final class Delivery {
             pace.begin(context.store().state().lastSequence());
         }
         if (config().deliverSubject().isEmpty()) {
-            pulls = new PullQueue(context, progress, this::available, wake);
+            pulls = new PullQueue(context, progress, outlet, this::available, wake);
         } else {
             startPush();
         }
     }
 
     private void startPush() {
-        push = new PushDelivery(context, progress, subjectNames, wake);
+        push = new PushDelivery(context, progress, outlet, subjectNames, wake);
         push.start();
     }
 
     public void stop(String reason) {
+        outlet.abandon();
         if (pulls != null) {
             pulls.close(reason);
             pulls = null;
@@ -101,6 +109,7 @@ public final class Delivery {
     /** The consumer was set back, or went back to the log's state. */
     public void reset() {
         forget();
+        outlet.abandon();
         if (push != null) {
             push.forgetWindow();
         }
@@ -117,7 +126,7 @@ public final class Delivery {
     /** Hands out what it can, as far as the allowance goes. */
     public void pump(Allowance allowance) {
         boolean more = true;
-        while (more && allowance.remains() && !cursor.reading() && hasReceiver()) {
+        while (more && allowance.remains() && !cursor.reading() && !outlet.isFull() && hasReceiver()) {
             more = deliverNext(allowance);
         }
     }
@@ -139,6 +148,13 @@ public final class Delivery {
         if (again == null && !paused && (!allowance.remains() || stalled())) {
             return false;
         }
+        KeyOrder order = acks.order();
+        if (again == null && !paused && order != null) {
+            again = order.catchUp(allowance) ? acks.nextHeld(order, allowance) : null;
+            if (again == null && !allowance.remains()) {
+                return false;
+            }
+        }
         long sequence = again != null ? again.streamSequence() : paused ? 0 : nextNew(allowance);
         if (sequence == 0) {
             return allowance.remains() && atEnd();
@@ -146,6 +162,9 @@ public final class Delivery {
         StoredMessage message = undelivered.advance(live(), allowance) ? cursor.load(sequence) : null;
         if (message == null) {
             return false;
+        }
+        if (again == null && order != null && order.isTaken(message.subject())) {
+            return hold(message, allowance);
         }
         long delay = again == null ? pace.delay(message, context.loop().steady()) : 0;
         if (delay > 0) {
@@ -155,7 +174,18 @@ public final class Delivery {
         return send(message, again, allowance);
     }
 
+    /** Passes over a message whose key is taken; answers whether to go on. */
+    private boolean hold(StoredMessage message, Allowance allowance) {
+        allowance.delivered(message.payload().length);
+        acks.hold(message.sequence(), message.subject());
+        undelivered.delivered();
+        return true;
+    }
+
     private long nextNew(Allowance allowance) {
+        if (holdsTooMany()) {
+            return 0;
+        }
         long wait = pace.remaining(context.loop().steady());
         if (wait > 0) {
             wakeIn(wait);
@@ -172,12 +202,34 @@ public final class Delivery {
         return false;
     }
 
+    /** Whether no further message may be passed over. Those that are held still go when their keys are free. */
+    public boolean holdsTooMany() {
+        int held = live().pending().held();
+        if (held < PENDING_WITHOUT_MEMORY) {
+            return false;
+        }
+        if (held >= KeyOrder.MOST_HELD) {
+            return true;
+        }
+        boolean noMemory = context.account().memoryRefusal(0) != null;
+        if (noMemory) {
+            wakeIn(MEMORY_RETRY_NANOS);
+        }
+        return noMemory;
+    }
+
+    /** Whether as many messages are unacknowledged as the configuration allows. */
+    public boolean windowFull() {
+        return config().maxAckPending() > 0 && live().ackPending() >= config().maxAckPending();
+    }
+
     /** Whether new messages wait for acknowledgements. */
     private boolean stalled() {
         if (config().ackPolicy() == AckPolicy.NONE) {
             return false;
         }
-        if (config().maxAckPending() > 0 && live().pending().size() >= config().maxAckPending()) {
+        DeadLetterState letters = live().deadLetters();
+        if (windowFull() || (letters != null && letters.waiting().size() >= MOST_WAITING_DEAD_LETTERS)) {
             return true;
         }
         ApiError refusal = pendingRefusal();
@@ -193,8 +245,8 @@ public final class Delivery {
     }
 
     /** Why the pending set may not grow; null when it may. */
-    private ApiError pendingRefusal() {
-        return live().pending().size() < PENDING_WITHOUT_MEMORY
+    public ApiError pendingRefusal() {
+        return live().ackPending() < PENDING_WITHOUT_MEMORY
                 ? null
                 : context.account().memoryRefusal(0);
     }
@@ -216,14 +268,14 @@ public final class Delivery {
 
     private boolean send(StoredMessage message, PendingSet.Entry again, Allowance allowance) {
         int deliveries = again == null ? 1 : again.deliveries() + 1;
-        long pending = Math.max(0, again == null ? numPending() - 1 : numPending());
+        long pending = Math.max(0, deliveries == 1 ? numPending() - 1 : numPending());
         Outgoing out = Outgoing.of(
                 message, subjectNames, deliveries, live().deliveredConsumer() + 1, pending, config().headersOnly());
         long size = out.size();
         long now = context.loop().steady();
         allowance.delivered(size + (config().headersOnly() ? message.payload().length : 0));
         if (push != null) {
-            if (!out.deliver(context.account(), push.subject())) {
+            if (!outlet.deliver(push.subject(), out)) {
                 push.lostInterest();
                 return false;
             }
@@ -231,11 +283,11 @@ public final class Delivery {
             push.sent(size, now);
             return true;
         }
-        long backlog = numPending() + (again == null ? 0 : 1);
+        long backlog = pending + 1;
         for (PullWaiter waiter = pulls.next(size, backlog, now);
                 waiter != null;
                 waiter = pulls.next(size, backlog, now)) {
-            if (out.pinned(pulls.pin().id()).deliver(context.account(), waiter.reply())) {
+            if (outlet.deliver(waiter.reply(), out.pinned(pulls.pin().id()))) {
                 delivered(message, again, now);
                 pulls.sent(waiter, size, now);
                 return true;
@@ -248,10 +300,10 @@ public final class Delivery {
 
     private void delivered(StoredMessage message, PendingSet.Entry again, long now) {
         if (again != null) {
-            acks.redelivered(again, now);
+            acks.delivered(again, now);
             return;
         }
-        acks.delivered(message.sequence(), now);
+        acks.delivered(message.sequence(), message.subject(), now);
         undelivered.delivered();
         pace.sent(message);
     }
@@ -320,7 +372,7 @@ public final class Delivery {
     }
 
     public long numPending() {
-        return undelivered.of(live());
+        return undelivered.of(live()) + live().pending().held();
     }
 
     public PendingCount undelivered() {
@@ -328,7 +380,7 @@ public final class Delivery {
     }
 
     public long memoryBytes() {
-        return pulls == null ? 0 : pulls.memoryBytes();
+        return outlet.memoryBytes() + (pulls == null ? 0 : pulls.memoryBytes());
     }
 
     public String subjectNames() {

@@ -4,6 +4,7 @@ import io.penstock.jetstream.consumer.context.Allowance;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
 import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.consumer.RedrivenMessage;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.storage.StoredMessage;
 import io.penstock.storage.StreamStore;
@@ -72,6 +73,11 @@ final class MessageCursor {
 
     /** A message that is held; null when it has to come from the disk first. */
     StoredMessage load(long sequence) {
+        RedrivenMessage redriven = progress.live().redriven(sequence);
+        if (redriven != null) {
+            return redriven.stored();
+        }
+
         Runnable prefetch = sequence == read ? null : context.store().prefetch(sequence);
         if (prefetch == null) {
             return context.store().load(sequence);

@@ -39,7 +39,7 @@ record Outgoing(String subject, String reply, byte[] headers, byte[] payload) {
         return Headers.status(
                 "100 Idle Heartbeat",
                 "Nats-Last-Consumer: " + consumer.deliveredConsumer() + "\r\nNats-Last-Stream: "
-                        + consumer.deliveredStream() + "\r\n" + moreLines);
+                        + consumer.highestDelivered() + "\r\n" + moreLines);
     }
 
     /** The same message for a pinned client; {@code id} is empty when there is none. */

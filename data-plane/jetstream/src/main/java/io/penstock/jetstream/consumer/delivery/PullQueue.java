@@ -28,6 +28,7 @@ final class PullQueue {
     private final GroupLoop loop;
     private final Waiters waiting = new Waiters();
     private final Pin pin;
+    private final Outlet outlet;
 
     /** Whether the request that {@link #next} answered has just been pinned. */
     private boolean newlyPinned;
@@ -42,13 +43,14 @@ final class PullQueue {
     private int longestReply;
 
     /** @param available how many messages could be handed out now */
-    PullQueue(ConsumerContext context, ProgressWriter progress, LongSupplier available, Runnable wake) {
+    PullQueue(ConsumerContext context, ProgressWriter progress, Outlet outlet, LongSupplier available, Runnable wake) {
         this.context = context;
         this.progress = progress;
         this.available = available;
         this.wake = wake;
         this.account = context.account();
         this.loop = context.loop();
+        this.outlet = outlet;
         this.pin = new Pin(context, progress, wake);
     }
 
@@ -232,8 +234,7 @@ final class PullQueue {
     private boolean standsBy(PriorityPolicy policy, PullWaiter waiter, long pending) {
         return switch (policy) {
             case PINNED_CLIENT -> !waiter.pinId().equals(pin.id());
-            case OVERFLOW ->
-                !waiter.overflows(pending, progress.live().pending().size());
+            case OVERFLOW -> !waiter.overflows(pending, progress.live().ackPending());
             case PRIORITIZED, NONE -> false;
         };
     }
@@ -284,7 +285,7 @@ final class PullQueue {
     }
 
     private void status(String reply, String status, String lines) {
-        context.status(reply, status, lines);
+        outlet.status(reply, null, Headers.status(status, lines));
     }
 
     // --- time -----------------------------------------------------------------------------------------------------

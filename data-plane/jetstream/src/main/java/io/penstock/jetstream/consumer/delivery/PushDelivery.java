@@ -31,6 +31,7 @@ final class PushDelivery {
     private final String subjectNames;
     private final Runnable wake;
     private final AccountContext account;
+    private final Outlet outlet;
     private String subject;
     private InternalSubscription watch;
     private boolean active;
@@ -48,12 +49,13 @@ final class PushDelivery {
     private long rateFree;
 
     /** @param subjectNames stream and consumer as tokens of a subject */
-    PushDelivery(ConsumerContext context, ProgressWriter progress, String subjectNames, Runnable wake) {
+    PushDelivery(ConsumerContext context, ProgressWriter progress, Outlet outlet, String subjectNames, Runnable wake) {
         this.context = context;
         this.progress = progress;
         this.subjectNames = subjectNames;
         this.wake = wake;
         this.account = context.account();
+        this.outlet = outlet;
     }
 
     void start() {
@@ -165,7 +167,7 @@ final class PushDelivery {
         }
         requestSubject = "$JS.FC." + subjectNames + "." + token;
         requestCovers = onTheirWay;
-        account.send(subject, requestSubject, Headers.status("100 FlowControl Request", ""), Headers.NONE);
+        outlet.status(subject, requestSubject, Headers.status("100 FlowControl Request", ""));
     }
 
     /** The receiver has dealt with what was sent before the request. Answers false when no such request is open. */
@@ -193,7 +195,7 @@ final class PushDelivery {
             due = now + pause;
             if (active) {
                 String stalled = requestSubject.isEmpty() ? "" : "Nats-Consumer-Stalled: " + requestSubject + "\r\n";
-                account.send(subject, null, Outgoing.idleHeartbeat(progress.live(), stalled), Headers.NONE);
+                outlet.status(subject, null, Outgoing.idleHeartbeat(progress.live(), stalled));
                 if (requestSubject.isEmpty() && awaitsAcks(1)) {
                     requestAnswer();
                 }

@@ -24,6 +24,10 @@ public final class ConsumerOps {
     public static final int DEFER = 6;
     /** Moved on without delivering; distance. */
     public static final int SKIP = 7;
+    /** Passed without delivering, because its key is taken; distance. */
+    public static final int HOLD = 8;
+    /** First delivery of a message that was held or redriven; its sequence. Higher codes are {@link DeadLetterOps}. */
+    public static final int DELIVER_HELD = 9;
 
     private final ByteWriter out = new ByteWriter(64);
 
@@ -53,6 +57,19 @@ public final class ConsumerOps {
 
     public void skip(long distance) {
         out.u8(SKIP).varint(distance);
+    }
+
+    public void hold(long distance) {
+        out.u8(HOLD).varint(distance);
+    }
+
+    public void deliverHeld(long sequence) {
+        out.u8(DELIVER_HELD).varint(sequence);
+    }
+
+    /** Adds one of the {@link DeadLetterOps}. */
+    public void add(byte[] operation) {
+        out.raw(operation, 0, operation.length);
     }
 
     public boolean isEmpty() {

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.state.consumer;
 
+import io.penstock.protocol.Subjects;
 import io.penstock.protocol.jetstream.AckPolicy;
 import java.util.List;
 
@@ -13,6 +14,8 @@ import java.util.List;
  * @param pending what waits for an acknowledgement, sequences rise
  * @param exhausted what was given up but is still in the stream
  * @param initial what deliver policy last_per_subject began with and where it went on; empty for the others
+ * @param dead the dead letters that wait, oldest first
+ * @param redriven keys rise; they are delivered anew
  */
 public record ConsumerProgress(
         long deliveredConsumer,
@@ -21,13 +24,36 @@ public record ConsumerProgress(
         long floorStream,
         List<Pending> pending,
         List<Long> exhausted,
-        List<Long> initial) {
+        List<Long> initial,
+        List<DeadLetter> dead,
+        List<RedrivenMessage> redriven) {
+    /** The progress of a consumer without dead letters. */
+    public ConsumerProgress(
+            long deliveredConsumer,
+            long deliveredStream,
+            long floorConsumer,
+            long floorStream,
+            List<Pending> pending,
+            List<Long> exhausted,
+            List<Long> initial) {
+        this(
+                deliveredConsumer,
+                deliveredStream,
+                floorConsumer,
+                floorStream,
+                pending,
+                exhausted,
+                initial,
+                List.of(),
+                List.of());
+    }
+
     /**
      * A message that waits.
      *
      * @param sequence in the stream
      * @param consumerSequence of its first delivery
-     * @param deliveries how often it was delivered, from 1
+     * @param deliveries how often it was delivered; 0 when it is held behind its key
      * @param deliveredAt when it was delivered last, nanoseconds since the epoch
      */
     public record Pending(long sequence, long consumerSequence, int deliveries, long deliveredAt) {}
@@ -52,15 +78,39 @@ public record ConsumerProgress(
         long before = 0;
         long consumerBefore = 0;
         for (Pending p : kept) {
-            boolean rises = p.sequence() > before && p.consumerSequence() > consumerBefore;
-            if (!rises || p.consumerSequence() > deliveredConsumer || p.deliveries() < 1 || p.deliveredAt() < 0) {
+            // A message that was held shares its consumer sequence with the next delivery.
+            boolean rises = p.sequence() > before && p.consumerSequence() >= Math.max(1, consumerBefore);
+            long newest = p.deliveries() == 0 ? deliveredConsumer + 1 : deliveredConsumer;
+            if (!rises || p.consumerSequence() > newest || p.deliveries() < 0 || p.deliveredAt() < 0) {
                 throw new IllegalArgumentException("pending message " + p.sequence() + " does not fit");
             }
             before = p.sequence();
             consumerBefore = p.consumerSequence();
         }
         return new ConsumerProgress(
-                deliveredConsumer, delivered, floorConsumer, floor, kept, within(exhausted, delivered), initial);
+                deliveredConsumer,
+                delivered,
+                floorConsumer,
+                floor,
+                kept,
+                within(exhausted, delivered),
+                initial,
+                dead,
+                checkedRedriven());
+    }
+
+    private List<RedrivenMessage> checkedRedriven() {
+        long before = RedrivenMessage.FIRST_KEY;
+        for (RedrivenMessage message : redriven) {
+            if (message.key() <= before || message.sequence() <= 0 || !Subjects.isValidLiteral(message.subject())) {
+                throw new IllegalArgumentException("redriven message " + message.sequence() + " does not fit");
+            }
+            before = message.key();
+        }
+        if (redriven.size() > RedrivenMessage.MOST_MESSAGES) {
+            throw new IllegalArgumentException("more than " + RedrivenMessage.MOST_MESSAGES + " messages are redriven");
+        }
+        return redriven;
     }
 
     private static List<Long> within(List<Long> sequences, long last) {

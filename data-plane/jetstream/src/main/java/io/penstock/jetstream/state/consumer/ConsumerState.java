@@ -21,7 +21,10 @@ import java.util.function.LongConsumer;
  */
 public final class ConsumerState {
     /** Heap of a consumer beside its configuration and tables, with its slots in {@link ConsumerTable}. */
-    private static final int FIXED_BYTES = 200;
+    private static final int FIXED_BYTES = 224;
+
+    /** A bit of the encoded epoch: held messages or dead letters follow the pending set. Earlier releases never set it. */
+    private static final long EXTENDED = 1L << 62;
 
     private final int id;
     private final String name;
@@ -30,6 +33,10 @@ public final class ConsumerState {
     private ConsumerConfig config;
     private SubjectFilter filter;
     private int configBytes;
+    private ConsumerFeatures features;
+
+    /** Null until the consumer has a dead letter or a redrive. */
+    private DeadLetterState deadLetters;
 
     /** Messages that were delivered as often as allowed; null when there are none. */
     private LongTable exhausted;
@@ -46,6 +53,10 @@ public final class ConsumerState {
     private long startSequence;
     private long deliveredConsumer;
     private long deliveredStream;
+
+    /** While messages are held, {@link #deliveredStream} may be one of them; this is then the highest that was delivered. */
+    private long highestDelivered;
+
     private long deliveredAt;
     private long ackedAt;
     private long redelivered;
@@ -74,6 +85,9 @@ public final class ConsumerState {
         config = other.config;
         filter = other.filter;
         configBytes = other.configBytes;
+        features = other.features;
+        deadLetters = other.deadLetters == null ? null : new DeadLetterState(other.deadLetters);
+        highestDelivered = other.highestDelivered;
         exhausted = other.exhausted == null ? null : other.exhausted.copy();
         initial = other.initial;
         resumeAfter = other.resumeAfter;
@@ -99,6 +113,7 @@ public final class ConsumerState {
         config = CompactConfig.of(name, next);
         configBytes = CompactConfig.memoryBytes(name, config);
         filter = filterOf(config);
+        features = ConsumerFeatures.of(config);
     }
 
     /** Begins at {@code sequence}, the first that may be delivered. */
@@ -131,8 +146,12 @@ public final class ConsumerState {
         return config.maxDeliver() > 0 && deliveries >= config.maxDeliver();
     }
 
-    /** Forgets deliveries and begins again at {@code sequence} with consumer sequence 1. */
+    /**
+     * Forgets deliveries and begins again at {@code sequence} with consumer sequence 1. Redriven messages stay, and so do the
+     * waiting dead letters that it will not come to again.
+     */
     public void reset(long sequence) {
+        PendingSet before = pending.copy();
         pending.clear();
         exhausted = null;
         deliveredConsumer = 0;
@@ -142,6 +161,26 @@ public final class ConsumerState {
         heldConsumer = -1;
         epoch++;
         startAt(sequence);
+        if (deadLetters != null) {
+            keepOverReset(before);
+        }
+    }
+
+    private void keepOverReset(PendingSet before) {
+        highestDelivered = deliveredStream;
+        deadLetters.redriven().forEach(message -> pending.add(message.key(), 1, 0, 0, 0));
+        for (DeadLetter letter : List.copyOf(deadLetters.waiting())) {
+            PendingSet.Entry entry = before.get(letter.sequence());
+            if (entry == null || (letter.sequence() > deliveredStream && redriven(letter.sequence()) == null)) {
+                deadLetters.drop(letter);
+            } else {
+                int deliveries = entry.deliveries();
+                pending.remove(letter.sequence());
+                pending.add(letter.sequence(), 1, deliveredStream, deliveries, 0);
+                pending.markDead(letter.sequence());
+                redelivered += deliveries > 1 ? 1 : 0;
+            }
+        }
     }
 
     /** Notes the first delivery of a message; answers the consumer sequence. */
@@ -151,8 +190,46 @@ public final class ConsumerState {
             pending.add(streamSequence, deliveredConsumer, deliveredStream, 1, deadline);
         }
         deliveredStream = streamSequence;
+        highestDelivered = streamSequence;
         deliveredAt = now;
         return deliveredConsumer;
+    }
+
+    /** Moves past a message that is to be delivered later. */
+    public void hold(long streamSequence) {
+        highestDelivered = highestDelivered();
+        pending.add(streamSequence, deliveredConsumer + 1, deliveredStream, 0, 0);
+        deliveredStream = streamSequence;
+    }
+
+    /** Notes the first delivery of a message that was held or redriven. */
+    public void deliverHeld(long sequence, long now, long deadline) {
+        if (pending.deliverHeld(sequence, deliveredConsumer + 1, deadline)) {
+            deliveredConsumer++;
+            deliveredAt = now;
+            highestDelivered =
+                    sequence < RedrivenMessage.FIRST_KEY ? Math.max(highestDelivered, sequence) : highestDelivered;
+        }
+    }
+
+    void addRedriven(RedrivenMessage message) {
+        highestDelivered = highestDelivered();
+        ownDeadLetters().addRedriven(message);
+        pending.add(message.key(), deliveredConsumer + 1, 0, 0, 0);
+    }
+
+    /** Makes a message that awaits an ack a waiting dead letter. */
+    void giveUp(long sequence, DeadLetter.Reason reason, String detail) {
+        if (pending.markDead(sequence)) {
+            ownDeadLetters().add(sequence, reason, detail);
+        }
+    }
+
+    DeadLetterState ownDeadLetters() {
+        if (deadLetters == null) {
+            deadLetters = new DeadLetterState();
+        }
+        return deadLetters;
     }
 
     /** Notes another delivery of a pending message; answers the consumer sequence. */
@@ -172,26 +249,28 @@ public final class ConsumerState {
     /** Acknowledges one message; answers whether it was waiting for it. */
     public boolean ack(long streamSequence, long now) {
         int deliveries = pending.remove(streamSequence);
-        if (deliveries == 0 && !removeExhausted(streamSequence)) {
+        if (deliveries < 0 && !removeExhausted(streamSequence)) {
             return false;
         }
         if (deliveries > 1) {
             redelivered--;
         }
-        if (deliveries != 0 && pending.isEmpty()) {
+        if (streamSequence >= RedrivenMessage.FIRST_KEY && deadLetters != null) {
+            deadLetters.removeRedriven(streamSequence);
+        } else if (deliveries >= 0 && heldConsumer >= 0 && oldest() == null) {
             heldConsumer = -1;
         }
         ackedAt = now;
         return true;
     }
 
-    /** Acknowledges a message and everything before it; {@code acked} hears of each in rising order. */
+    /** Acknowledges a message and all before it that are not dead; {@code acked} hears of each in rising order. */
     public void ackAll(long streamSequence, long now, LongConsumer acked) {
-        for (PendingSet.Entry e = pending.first();
-                e != null && e.streamSequence() <= streamSequence;
-                e = pending.first()) {
-            ack(e.streamSequence(), now);
-            acked.accept(e.streamSequence());
+        for (PendingSet.Entry e = pending.first(); e != null && e.streamSequence() <= streamSequence; e = e.next()) {
+            if (!e.dead()) {
+                ack(e.streamSequence(), now);
+                acked.accept(e.streamSequence());
+            }
         }
         while (exhausted != null && exhausted.get(exhausted.first(), 0) <= streamSequence) {
             long sequence = exhausted.get(exhausted.first(), 0);
@@ -233,6 +312,10 @@ public final class ConsumerState {
     /** Gives up on a message that was delivered as often as allowed: it stays in the stream, unacknowledged. */
     public void exhaust(long streamSequence) {
         if (!pending.contains(streamSequence)) {
+            return;
+        }
+        if (streamSequence >= RedrivenMessage.FIRST_KEY && deadLetters != null) {
+            ack(streamSequence, ackedAt);
             return;
         }
         if (pending.first().streamSequence() == streamSequence) {
@@ -281,21 +364,62 @@ public final class ConsumerState {
         if (floorHeld()) {
             return heldConsumer;
         }
-        PendingSet.Entry oldest = pending.first();
-        return oldest == null ? deliveredConsumer : oldest.consumerSequence() - 1;
+        PendingSet.Entry oldest = oldest();
+        return oldest == null ? deliveredConsumer : oldest.reachedAt() - 1;
     }
 
     public long ackFloorStream() {
         if (floorHeld()) {
             return heldStream;
         }
-        PendingSet.Entry oldest = pending.first();
+        PendingSet.Entry oldest = oldest();
         return oldest == null ? deliveredStream : oldest.previousStreamSequence();
     }
 
     private boolean floorHeld() {
-        PendingSet.Entry oldest = pending.first();
-        return heldConsumer >= 0 && (oldest == null || oldest.consumerSequence() > heldConsumer);
+        PendingSet.Entry oldest = oldest();
+        return heldConsumer >= 0 && (oldest == null || oldest.reachedAt() > heldConsumer);
+    }
+
+    /** The entry that the ack floor stays below, or null. A redriven message does not lower the floor again. */
+    private PendingSet.Entry oldest() {
+        PendingSet.Entry first = pending.first();
+        return first == null || redriven(first.streamSequence()) != null ? null : first;
+    }
+
+    /** The redriven message with this key in the pending set; null when it is a stream sequence. */
+    public RedrivenMessage redriven(long key) {
+        return key < RedrivenMessage.FIRST_KEY || deadLetters == null ? null : deadLetters.redriven(key);
+    }
+
+    /** The stream sequence that clients see for a key of the pending set. */
+    public long shownSequence(long key) {
+        RedrivenMessage message = redriven(key);
+        return message == null ? key : message.sequence();
+    }
+
+    public ConsumerFeatures features() {
+        return features;
+    }
+
+    /** Null when the consumer never had a dead letter or a redrive. */
+    public DeadLetterState deadLetters() {
+        return deadLetters;
+    }
+
+    /** Whether dead letters wait, or a redrive or its messages are unfinished. */
+    public boolean hasDeadLetterWork() {
+        return deadLetters != null && deadLetters.hasWork();
+    }
+
+    /** Messages that were delivered and are not done with. */
+    public int ackPending() {
+        return pending.size() - pending.held();
+    }
+
+    /** The highest stream sequence that was delivered. */
+    public long highestDelivered() {
+        return pending.held() == 0 ? deliveredStream : highestDelivered;
     }
 
     public int id() {
@@ -335,6 +459,7 @@ public final class ConsumerState {
         return deliveredConsumer;
     }
 
+    /** The highest stream sequence that was delivered, held or skipped. */
     public long deliveredStream() {
         return deliveredStream;
     }
@@ -356,7 +481,12 @@ public final class ConsumerState {
 
     /** Estimated heap of the consumer. */
     public long memoryBytes() {
-        return FIXED_BYTES + configBytes + progressBytes() + (initial == null ? 0 : initial.memoryBytes());
+        long ofDeadLetters = deadLetters == null ? 0 : deadLetters.memoryBytes();
+        return FIXED_BYTES
+                + configBytes
+                + progressBytes()
+                + ofDeadLetters
+                + (initial == null ? 0 : initial.memoryBytes());
     }
 
     /** The part of that which a copy does not go on sharing. */
@@ -372,16 +502,24 @@ public final class ConsumerState {
     /** How far it has come, for a backup. */
     public ConsumerProgress progress() {
         List<ConsumerProgress.Pending> waiting = new ArrayList<>(pending.size());
-        for (PendingSet.Entry e = pending.first(); e != null; e = e.next()) {
-            long at = Math.max(0, e.deadline() - ackWait(e.deliveries()));
-            waiting.add(new ConsumerProgress.Pending(e.streamSequence(), e.consumerSequence(), e.deliveries(), at));
+        for (PendingSet.Entry e = oldest(); e != null && redriven(e.streamSequence()) == null; e = e.next()) {
+            long at = e.held() ? 0 : Math.max(0, e.deadline() - ackWait(e.deliveries()));
+            waiting.add(new ConsumerProgress.Pending(e.streamSequence(), e.reachedAt(), e.deliveries(), at));
         }
         List<Long> givenUp = new ArrayList<>();
         forEach(exhausted, givenUp::add);
         List<Long> first = new ArrayList<>();
         forEachInitial(first::add);
         return new ConsumerProgress(
-                deliveredConsumer, deliveredStream, ackFloorConsumer(), ackFloorStream(), waiting, givenUp, first);
+                deliveredConsumer,
+                deliveredStream,
+                ackFloorConsumer(),
+                ackFloorStream(),
+                waiting,
+                givenUp,
+                first,
+                deadLetters == null ? List.of() : List.copyOf(deadLetters.waiting()),
+                deadLetters == null ? List.of() : List.copyOf(deadLetters.redriven()));
     }
 
     /** Goes on where a backup was taken. */
@@ -400,6 +538,9 @@ public final class ConsumerState {
             pending.add(p.sequence(), p.consumerSequence(), previous, p.deliveries(), deadline);
             redelivered += p.deliveries() > 1 ? 1 : 0;
         }
+        highestDelivered = deliveredStream;
+        from.redriven().forEach(this::addRedriven);
+        from.dead().forEach(letter -> giveUp(letter.sequence(), letter.reason(), letter.detail()));
         heldConsumer = -1;
         boolean follows = ackFloorConsumer() == from.floorConsumer() && ackFloorStream() == from.floorStream();
         if (!follows) {
@@ -443,8 +584,9 @@ public final class ConsumerState {
     }
 
     void encodeProgress(ByteWriter out) {
+        boolean extended = pending.held() > 0 || deadLetters != null;
         out.varint(startSequence).varint(deliveredConsumer).varint(deliveredStream);
-        out.varint(deliveredAt).varint(ackedAt).varint(redelivered).varint(epoch);
+        out.varint(deliveredAt).varint(ackedAt).varint(redelivered).varint(extended ? epoch | EXTENDED : epoch);
         out.varint(heldConsumer + 1).varint(heldStream);
         out.varint(initial == null ? 0 : initial.size() + 1L);
         long[] previous = {0};
@@ -455,6 +597,12 @@ public final class ConsumerState {
         out.varint(exhausted == null ? 0 : exhausted.size());
         forEach(exhausted, out::varint);
         pending.encode(out);
+        if (extended) {
+            out.varint(highestDelivered()).bool(deadLetters != null);
+            if (deadLetters != null) {
+                deadLetters.encode(out);
+            }
+        }
     }
 
     static ConsumerState decode(ByteReader in) {
@@ -474,7 +622,8 @@ public final class ConsumerState {
         deliveredAt = in.varint();
         ackedAt = in.varint();
         redelivered = in.varint();
-        epoch = in.varint();
+        long flagged = in.varint();
+        epoch = flagged & ~EXTENDED;
         heldConsumer = in.varint() - 1;
         heldStream = in.varint();
         long sequence = 0;
@@ -486,5 +635,9 @@ public final class ConsumerState {
             addExhausted(in.varint());
         }
         pending.decode(in);
+        if (flagged != epoch) {
+            highestDelivered = in.varint();
+            deadLetters = in.bool() ? DeadLetterState.decode(in) : null;
+        }
     }
 }

@@ -6,7 +6,11 @@ import io.penstock.jetstream.state.index.LongTable;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 
-/** Messages delivered and not yet acknowledged, by stream sequence, which is the order of their first deliveries. */
+/**
+ * The messages that a consumer has reached and is not done with, by stream sequence. Most are delivered and wait for an
+ * acknowledgement. A <em>held</em> one is yet to be delivered, and a <em>dead</em> one waits to be stored as a dead letter.
+ * {@link RedrivenMessage Redriven messages} come behind all others.
+ */
 public final class PendingSet {
     private static final int SEQUENCE = 0;
     private static final int CONSUMER_SEQUENCE = 1;
@@ -17,6 +21,14 @@ public final class PendingSet {
 
     /** A bit of the column {@link #DELIVERIES}. */
     private static final long QUEUED = 1L << 32;
+
+    /** Another bit of it. */
+    private static final long DEAD = 1L << 33;
+
+    /** The bits from here on say how many other deliveries came while the message was held. */
+    private static final int OVERTAKEN_SHIFT = 34;
+
+    private static final long MOST_OVERTAKEN = (1L << 29) - 1;
 
     /** One message as it was when it was looked up. */
     public final class Entry {
@@ -38,9 +50,27 @@ public final class PendingSet {
             return streamSequence;
         }
 
-        /** The consumer sequence of the first delivery. */
+        /** The consumer sequence of the first delivery; 0 while it is held. */
         public long consumerSequence() {
+            return held() ? 0 : consumerSequence + (deliveries >>> OVERTAKEN_SHIFT);
+        }
+
+        /** The consumer sequence that was next when the consumer reached it; it rises with the stream sequence. */
+        long reachedAt() {
             return consumerSequence;
+        }
+
+        public boolean held() {
+            return deliveries() == 0;
+        }
+
+        public boolean dead() {
+            return (deliveries & DEAD) != 0;
+        }
+
+        /** Whether a client may acknowledge it. */
+        public boolean awaitsAck() {
+            return !held() && !dead();
         }
 
         /** The stream sequence delivered before this one: the ack floor while this entry is the oldest. */
@@ -82,6 +112,7 @@ public final class PendingSet {
     private long shift;
 
     private int queued;
+    private int held;
 
     public Entry get(long streamSequence) {
         return entry(find(streamSequence));
@@ -104,6 +135,11 @@ public final class PendingSet {
         return queued;
     }
 
+    /** How many entries are held. */
+    public int held() {
+        return held;
+    }
+
     /** The oldest entry, or null. */
     public Entry first() {
         return rows == null ? null : entry(rows.first());
@@ -115,7 +151,7 @@ public final class PendingSet {
     }
 
     /**
-     * Visits at most {@code most} entries from a sequence on. The visitor must not change the set.
+     * Looks at {@code most} entries from a sequence on, and visits those that await an ack. The visitor must not change the set.
      *
      * @return the sequence of the first entry that was not visited, 0 when there is none
      */
@@ -125,18 +161,20 @@ public final class PendingSet {
         for (int i = 0; i < most && at != NONE && more; i++, at = rows.next(at)) {
             long deliveries = rows.get(at, DELIVERIES);
             long deadline = rows.get(at, DEADLINE) + shift;
-            more = visitor.visit(rows.get(at, SEQUENCE), (int) deliveries, deadline, (deliveries & QUEUED) != 0);
+            if ((int) deliveries != 0 && (deliveries & DEAD) == 0) {
+                more = visitor.visit(rows.get(at, SEQUENCE), (int) deliveries, deadline, (deliveries & QUEUED) != 0);
+            }
         }
         return at == NONE ? 0 : rows.get(at, SEQUENCE);
     }
 
-    /** The sequence of the {@code count}-th entry, or {@code limit} when that is lower or there are fewer. */
+    /** The sequence of the {@code count}-th entry that is not dead, or {@code limit} when that is lower or there are fewer. */
     long sequenceAfter(int count, long limit) {
         int seen = 0;
         for (int at = rows == null ? NONE : rows.first();
                 at != NONE && rows.get(at, SEQUENCE) < limit;
                 at = rows.next(at)) {
-            if (++seen == count) {
+            if ((rows.get(at, DELIVERIES) & DEAD) == 0 && ++seen == count) {
                 return rows.get(at, SEQUENCE);
             }
         }
@@ -159,7 +197,8 @@ public final class PendingSet {
         shift += nanos;
     }
 
-    void add(long streamSequence, long consumerSequence, long previousStreamSequence, int deliveries, long deadline) {
+    /** @param deliveries their number, when decoding with the other bits of its column */
+    void add(long streamSequence, long consumerSequence, long previousStreamSequence, long deliveries, long deadline) {
         if (rows == null) {
             rows = LongTable.ofWidth(WIDTH);
         }
@@ -168,6 +207,32 @@ public final class PendingSet {
         rows.set(at, PREVIOUS, previousStreamSequence);
         rows.set(at, DELIVERIES, deliveries);
         rows.set(at, DEADLINE, deadline - shift);
+        held += deliveries == 0 ? 1 : 0;
+    }
+
+    /** Counts the first delivery of a held message; answers whether it was held. */
+    boolean deliverHeld(long streamSequence, long consumerSequence, long deadline) {
+        int at = find(streamSequence);
+        if (at == NONE || (int) rows.get(at, DELIVERIES) != 0) {
+            return false;
+        }
+        long overtaken = Math.clamp(consumerSequence - rows.get(at, CONSUMER_SEQUENCE), 0, MOST_OVERTAKEN);
+        rows.set(at, DELIVERIES, overtaken << OVERTAKEN_SHIFT | 1);
+        rows.set(at, DEADLINE, deadline - shift);
+        held--;
+        return true;
+    }
+
+    /** Marks a message as dead; answers whether it awaited an ack. */
+    boolean markDead(long streamSequence) {
+        Entry entry = get(streamSequence);
+        if (entry == null || !entry.awaitsAck()) {
+            return false;
+        }
+        queue(streamSequence, false);
+        int at = find(streamSequence);
+        rows.set(at, DELIVERIES, rows.get(at, DELIVERIES) | DEAD);
+        return true;
     }
 
     /** Counts another delivery; answers how many there were before, 0 when the message is not pending. */
@@ -177,7 +242,7 @@ public final class PendingSet {
             return 0;
         }
         long before = rows.get(at, DELIVERIES);
-        rows.set(at, DELIVERIES, (before & QUEUED) | Integer.toUnsignedLong((int) before + 1));
+        rows.set(at, DELIVERIES, (before >>> Integer.SIZE << Integer.SIZE) | Integer.toUnsignedLong((int) before + 1));
         rows.set(at, DEADLINE, deadline - shift);
         return (int) before;
     }
@@ -189,14 +254,15 @@ public final class PendingSet {
         }
     }
 
-    /** Answers how often the message was delivered, 0 when it was not pending. */
+    /** Answers how often the message was delivered, -1 when it was not there. */
     int remove(long streamSequence) {
         int at = find(streamSequence);
         if (at == NONE) {
-            return 0;
+            return -1;
         }
         long deliveries = rows.get(at, DELIVERIES);
         queued -= (deliveries & QUEUED) != 0 ? 1 : 0;
+        held -= (int) deliveries == 0 ? 1 : 0;
         rows.remove(at);
         if (rows.isEmpty()) {
             rows = null;
@@ -207,6 +273,7 @@ public final class PendingSet {
     void clear() {
         rows = null;
         queued = 0;
+        held = 0;
     }
 
     PendingSet copy() {
@@ -214,6 +281,7 @@ public final class PendingSet {
         copy.rows = rows == null ? null : rows.copy();
         copy.shift = shift;
         copy.queued = queued;
+        copy.held = held;
         return copy;
     }
 
@@ -243,7 +311,7 @@ public final class PendingSet {
     void decode(ByteReader in) {
         long count = in.varint();
         for (long i = 0; i < count; i++) {
-            add(in.varint(), in.varint(), in.varint(), (int) in.varint(), in.varint());
+            add(in.varint(), in.varint(), in.varint(), in.varint(), in.varint());
         }
     }
 }

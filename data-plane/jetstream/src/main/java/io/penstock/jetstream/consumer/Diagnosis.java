@@ -1,0 +1,140 @@
+package io.penstock.jetstream.consumer;
+
+import io.penstock.jetstream.consumer.ack.AckProcessor;
+import io.penstock.jetstream.consumer.context.ConsumerContext;
+import io.penstock.jetstream.consumer.context.ProgressWriter;
+import io.penstock.jetstream.consumer.delivery.Delivery;
+import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.consumer.PendingSet;
+import io.penstock.jetstream.state.consumer.RedrivenMessage;
+import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.ConsumerConfig;
+import io.penstock.protocol.jetstream.ConsumerStatus;
+import io.penstock.protocol.jetstream.GoTime;
+import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.storage.StreamState;
+
+/**
+ * Says why a consumer does not advance, and what it waits for. Valid within one turn.
+ *
+ * @param undelivered how many messages are yet to be delivered for the first time; -1 when that is not known
+ * @param usedUntil until when a client used the consumer, by the steady clock
+ */
+record Diagnosis(
+        ConsumerContext context,
+        ProgressWriter progress,
+        AckProcessor acks,
+        Delivery delivery,
+        long undelivered,
+        long usedUntil) {
+    /** A worker that has messages in flight is taken to be at work for so long after its last request or ack. */
+    private static final long WORKING_NANOS = 5_000_000_000L;
+
+    /** @param reason empty when the consumer is not stalled */
+    record Stall(String reason, String detail) {}
+
+    /** @param letters null without dead letters */
+    Stall stall(ConsumerStatus.DeadLetters letters) {
+        ConsumerState live = progress.live();
+        ConsumerConfig config = live.config();
+        long deliverable = Math.max(0, undelivered) + live.pending().queued();
+        if (letters != null && letters.error() != null) {
+            return new Stall(
+                    "dead_letter_refused",
+                    count(letters.waiting(), "dead letter") + " can not be stored: " + letters.error());
+        }
+        if (context.pauseRemaining(config) > 0) {
+            return new Stall("paused", "paused until " + GoTime.format(config.pauseUntil()));
+        }
+        if (delivery.windowFull() && live.pending().queued() == 0) {
+            return new Stall(
+                    "ack_window_full",
+                    count(live.ackPending(), "message") + " not acknowledged, and max_ack_pending is "
+                            + config.maxAckPending());
+        }
+        if (deliverable > 0 && unattended()) {
+            String who = config.deliverSubject().isEmpty()
+                    ? "no pull request waits"
+                    : "nobody subscribes to " + config.deliverSubject();
+            return new Stall("nobody_pulling", count(deliverable, "message") + " to deliver, but " + who);
+        }
+        ApiError noMemory = undelivered > 0 ? delivery.pendingRefusal() : null;
+        if (noMemory != null) {
+            return new Stall(
+                    "ack_window_full",
+                    count(live.ackPending(), "message") + " not acknowledged, and " + noMemory.description());
+        }
+        if (undelivered > live.pending().held() && delivery.holdsTooMany()) {
+            return new Stall(
+                    "keys_blocked",
+                    count(live.pending().held(), "message")
+                            + " wait for earlier ones of their keys, and no more can be passed over");
+        }
+        if (undelivered == 0 && matchesNothing()) {
+            String filter = Subjects.toUtf8(String.join(", ", live.filter().patterns()));
+            return new Stall(
+                    "filter_matches_nothing", "no subject of stream " + context.streamName() + " matches " + filter);
+        }
+        return new Stall("", "");
+    }
+
+    private static String count(long number, String noun) {
+        return number + " " + noun + (number == 1 ? "" : "s");
+    }
+
+    private boolean unattended() {
+        if (delivery.pushBound() || delivery.numWaiting() > 0) {
+            return false;
+        }
+        boolean working =
+                progress.live().ackPending() > progress.live().pending().queued()
+                        && usedUntil > context.loop().steady() - WORKING_NANOS;
+        return !working || !progress.live().config().deliverSubject().isEmpty();
+    }
+
+    /** The filter can match nothing that the stream takes, or the consumer has passed all messages without a match. */
+    private boolean matchesNothing() {
+        ConsumerState live = progress.live();
+        StreamConfig stream = context.machine().config();
+        if (live.filter().isAll() || !live.pending().isEmpty()) {
+            return false;
+        }
+        StreamState state = context.store().state();
+        if (live.deliveredConsumer() == 0 && state.messages() > 0 && live.startSequence() <= state.firstSequence()) {
+            return true;
+        }
+        boolean onlyOwn = stream.subjectTransform() == null
+                && stream.sources().isEmpty()
+                && !stream.subjects().isEmpty();
+        return onlyOwn
+                && stream.subjects().stream()
+                        .map(Subjects::fromUtf8)
+                        .noneMatch(own ->
+                                live.filter().patterns().stream().anyMatch(filter -> Subjects.overlap(own, filter)));
+    }
+
+    ConsumerStatus.Pending pending(PendingSet.Entry entry) {
+        RedrivenMessage redriven = progress.live().redriven(entry.streamSequence());
+        String subject = redriven == null ? context.store().subjectOf(entry.streamSequence()) : redriven.subject();
+        long age = context.loop().steady() - acks.deliveredAt(entry);
+        return new ConsumerStatus.Pending(
+                progress.live().shownSequence(entry.streamSequence()),
+                entry.consumerSequence(),
+                subject == null ? "" : Subjects.toUtf8(subject),
+                entry.deliveries(),
+                entry.held() ? null : GoTime.instant(context.loop().now() - Math.max(0, age)),
+                stateOf(entry),
+                redriven != null);
+    }
+
+    private String stateOf(PendingSet.Entry entry) {
+        if (entry.dead()) {
+            return "awaiting_dead_letter";
+        }
+        if (entry.held()) {
+            return acks.order().isBlocked(entry.streamSequence()) ? "awaiting_key" : "awaiting_delivery";
+        }
+        return entry.queued() || acks.isDelayed(entry) ? "awaiting_redelivery" : "in_flight";
+    }
+}

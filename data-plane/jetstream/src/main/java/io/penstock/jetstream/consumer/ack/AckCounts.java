@@ -1,0 +1,86 @@
+package io.penstock.jetstream.consumer.ack;
+
+import io.penstock.protocol.jetstream.ConsumerStatus;
+import java.util.Arrays;
+
+/**
+ * What a leader has counted of one consumer. It outlasts the consumer's active times, so it is small: latencies are kept in
+ * buckets that double in width. Owned by the loop.
+ */
+public final class AckCounts {
+    /** The heap of one, with its place in a map. */
+    public static final int BYTES = 240;
+
+    /** The first bucket ends at 2^17 ns, 131 µs; the last begins at about 9 minutes. */
+    private static final int FIRST_BITS = 17;
+
+    private static final int BUCKETS = 24;
+
+    private final int[] buckets = new int[BUCKETS];
+    private long acks;
+    private long naks;
+    private long terms;
+    private long redeliveries;
+    private long timed;
+    private long longest;
+
+    void acked(long messages) {
+        acks += messages;
+    }
+
+    /** Notes the time from a delivery to its acknowledgement. */
+    void took(long nanos) {
+        int bucket = Math.min(BUCKETS - 1, Long.SIZE - Long.numberOfLeadingZeros(nanos >>> FIRST_BITS));
+        if (++buckets[bucket] == Integer.MAX_VALUE) {
+            Arrays.setAll(buckets, i -> buckets[i] / 2);
+        }
+        timed++;
+        longest = Math.max(longest, nanos);
+    }
+
+    void naked() {
+        naks++;
+    }
+
+    void terminated() {
+        terms++;
+    }
+
+    void redelivered() {
+        redeliveries++;
+    }
+
+    public long acks() {
+        return acks;
+    }
+
+    public long naks() {
+        return naks;
+    }
+
+    public long terms() {
+        return terms;
+    }
+
+    public long redeliveries() {
+        return redeliveries;
+    }
+
+    public ConsumerStatus.Latency latency() {
+        return new ConsumerStatus.Latency(timed, quantile(0.5), quantile(0.99), longest);
+    }
+
+    /** Interpolated within its bucket, so it is off by less than a factor of two. */
+    private long quantile(double share) {
+        double rank = share * Arrays.stream(buckets).asLongStream().sum();
+        for (int i = 0; i < BUCKETS; i++) {
+            if (buckets[i] > 0 && rank <= buckets[i]) {
+                long from = i == 0 ? 0 : 1L << (FIRST_BITS + i - 1);
+                long to = i == BUCKETS - 1 ? longest : Math.min(longest, 1L << (FIRST_BITS + i));
+                return from + (long) ((to - from) * rank / buckets[i]);
+            }
+            rank -= buckets[i];
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,183 @@
+package io.penstock.jetstream.consumer.ack;
+
+import io.penstock.jetstream.consumer.context.Allowance;
+import io.penstock.jetstream.consumer.context.ConsumerContext;
+import io.penstock.jetstream.consumer.context.ProgressWriter;
+import io.penstock.jetstream.state.consumer.ConsumerFeatures;
+import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.consumer.PendingSet;
+import io.penstock.jetstream.state.consumer.RedrivenMessage;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeSet;
+import org.agrona.collections.Long2ObjectHashMap;
+
+/**
+ * Decides when the held messages of one consumer may go. With a key token, each key has one message in flight and the others
+ * follow in order. Without one, only redriven messages are held, and they may go at once. The keys are not part of the
+ * replicated state: a new leader reads them from the subjects of the pending messages. Owned by the loop.
+ */
+public final class KeyOrder {
+    /** A consumer passes over at most so many messages whose keys are taken. Then it waits. */
+    public static final int MOST_HELD = 16_384;
+
+    private static final int MESSAGE_BYTES = 72;
+    private static final int KEY_BYTES = 200;
+
+    /** What looking up a subject counts for in an {@link Allowance}. */
+    private static final int LOOKUP_UNITS = 2;
+
+    /** The pending messages of one key. */
+    private static final class Lane {
+        private final String key;
+        private final TreeSet<Long> held = new TreeSet<>();
+        private int inFlight;
+
+        Lane(String key) {
+            this.key = key;
+        }
+    }
+
+    private final ConsumerContext context;
+    private final ProgressWriter progress;
+    private final ConsumerFeatures features;
+    private final Map<String, Lane> lanes = new HashMap<>();
+    private final Long2ObjectHashMap<Lane> laneOf = new Long2ObjectHashMap<>();
+
+    /** The first held message of each key that has none in flight. */
+    private final TreeSet<Long> ready = new TreeSet<>();
+
+    /** The pending messages below this sequence are known here. */
+    private long knownBelow = 1;
+
+    /** The same for the keys of redriven messages. */
+    private long redrivenKnownBelow = RedrivenMessage.FIRST_KEY;
+
+    private long keyBytes;
+
+    KeyOrder(ConsumerContext context, ProgressWriter progress) {
+        this.context = context;
+        this.progress = progress;
+        this.features = progress.features();
+    }
+
+    /** Reads the keys of pending messages that are not known yet; answers whether the allowance sufficed. */
+    public boolean catchUp(Allowance allowance) {
+        ConsumerState live = progress.live();
+        while (allowance.remains()) {
+            PendingSet.Entry entry = live.pending().from(knownBelow);
+            if (entry != null && entry.streamSequence() <= live.deliveredStream()) {
+                knownBelow = entry.streamSequence() + 1;
+            } else {
+                entry = live.pending().from(Math.max(redrivenKnownBelow, live.deliveredStream() + 1));
+                if (entry == null) {
+                    return true;
+                }
+                redrivenKnownBelow = entry.streamSequence() + 1;
+            }
+            if (!entry.dead()) {
+                add(entry.streamSequence(), subjectOf(entry.streamSequence()), entry.held());
+            }
+            allowance.spend(LOOKUP_UNITS);
+        }
+        return false;
+    }
+
+    private String subjectOf(long sequence) {
+        if (features.keyToken() == 0) {
+            return "";
+        }
+        RedrivenMessage redriven = progress.live().redriven(sequence);
+        String subject = redriven == null ? context.store().subjectOf(sequence) : redriven.subject();
+        return subject == null ? "" : subject;
+    }
+
+    /** Whether a new message on this subject has to be held. */
+    public boolean isTaken(String subject) {
+        return features.keyToken() > 0 && lanes.containsKey(features.keyOf(subject));
+    }
+
+    /** A new message was delivered or held. */
+    void reached(long sequence, String subject, boolean held) {
+        add(sequence, subject, held);
+        knownBelow = sequence + 1;
+    }
+
+    private void add(long sequence, String subject, boolean held) {
+        if (features.keyToken() == 0) {
+            if (held) {
+                ready.add(sequence);
+            }
+            return;
+        }
+        Lane lane = lanes.computeIfAbsent(features.keyOf(subject), key -> {
+            keyBytes += KEY_BYTES + key.length();
+            return new Lane(key);
+        });
+        laneOf.put(sequence, lane);
+        withdraw(lane);
+        if (held) {
+            lane.held.add(sequence);
+        } else {
+            lane.inFlight++;
+        }
+        offer(lane);
+    }
+
+    /** The held message that is to go next; 0 when none may. */
+    public long nextReady() {
+        return ready.isEmpty() ? 0 : ready.first();
+    }
+
+    /** The message that {@link #nextReady} answered went out. */
+    void delivered(long sequence) {
+        ready.remove(sequence);
+        Lane lane = laneOf.get(sequence);
+        if (lane != null) {
+            lane.held.remove(sequence);
+            lane.inFlight++;
+        }
+    }
+
+    /** A message was acknowledged, given up or removed. */
+    void finished(long sequence) {
+        ready.remove(sequence);
+        Lane lane = laneOf.remove(sequence);
+        if (lane == null) {
+            return;
+        }
+        if (!lane.held.remove(sequence)) {
+            lane.inFlight--;
+        }
+        if (lane.inFlight == 0 && lane.held.isEmpty()) {
+            lanes.remove(lane.key);
+            keyBytes -= KEY_BYTES + lane.key.length();
+        }
+        offer(lane);
+    }
+
+    private void offer(Lane lane) {
+        if (lane.inFlight == 0 && !lane.held.isEmpty()) {
+            ready.add(lane.held.first());
+        }
+    }
+
+    private void withdraw(Lane lane) {
+        if (!lane.held.isEmpty()) {
+            ready.remove(lane.held.first());
+        }
+    }
+
+    /** Whether a held message waits for an earlier one of its key. */
+    public boolean isBlocked(long sequence) {
+        return laneOf.containsKey(sequence) && !ready.contains(sequence);
+    }
+
+    public int keyToken() {
+        return features.keyToken();
+    }
+
+    long memoryBytes() {
+        return keyBytes + (long) MESSAGE_BYTES * (laneOf.size() + ready.size());
+    }
+}

@@ -1,0 +1,105 @@
+package io.penstock.jetstream.consumer.deadletter;
+
+import io.penstock.jetstream.state.consumer.Selection;
+import io.penstock.jetstream.state.consumer.Ticket;
+import io.penstock.protocol.SubjectFilter;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** What a consumer's leader asks of the leader of another stream of its account. Every request may be repeated. */
+public sealed interface LetterRequest {
+    /** A request or a reply carries at most so many messages, and no further one beyond so many bytes. */
+    int MOST_MESSAGES = 256;
+
+    int MOST_BYTES = 256 << 10;
+
+    void write(ByteWriter out);
+
+    /** @param number of its {@link Ticket} */
+    record Message(long number, byte[] headers, byte[] payload) {}
+
+    /** Stores messages in order, each once. The reply holds how many of the first are stored. */
+    record Store(long sender, String subject, List<Message> messages) implements LetterRequest {
+        @Override
+        public void write(ByteWriter out) {
+            out.u8('S').int64(sender).text(subject).varint(messages.size());
+            messages.forEach(m -> out.varint(m.number).block(m.headers).block(m.payload));
+        }
+
+        public Ticket ticket(int index) {
+            return new Ticket(sender, messages.get(index).number, index == 0 ? 0 : messages.get(index - 1).number);
+        }
+    }
+
+    /**
+     * Finds a consumer's dead letters behind a sequence. The reply holds a {@link LetterPage}.
+     *
+     * @param subjects what their original subjects must match, as wire bytes
+     * @param contents whether headers and payloads are wanted
+     */
+    record Read(
+            Selection selection,
+            String stream,
+            String consumer,
+            SubjectFilter subjects,
+            long after,
+            int limit,
+            boolean contents)
+            implements LetterRequest {
+        @Override
+        public void write(ByteWriter out) {
+            selection.write(out.u8('R'));
+            out.text(stream).text(consumer).varint(subjects.patterns().size());
+            subjects.patterns().forEach(out::latin);
+            out.varint(after).varint(limit).bool(contents);
+        }
+    }
+
+    /** Deletes the selected messages. */
+    record Delete(Selection selection) implements LetterRequest {
+        @Override
+        public void write(ByteWriter out) {
+            selection.write(out.u8('D'));
+        }
+    }
+
+    /**
+     * Asks where consumers send their dead letters of a subject. The reply holds these subjects.
+     *
+     * @param subject wire bytes
+     * @param except a consumer to leave out, or empty
+     */
+    record Routes(String subject, String except) implements LetterRequest {
+        @Override
+        public void write(ByteWriter out) {
+            out.u8('O').latin(subject).text(except);
+        }
+    }
+
+    /** Null for a request of a later release. */
+    static LetterRequest read(ByteReader in) {
+        return switch (in.u8()) {
+            case 'S' ->
+                new Store(in.int64(), in.text(), list(in, () -> new Message(in.varint(), in.block(), in.block())));
+            case 'R' ->
+                new Read(
+                        Selection.read(in),
+                        in.text(),
+                        in.text(),
+                        SubjectFilter.of(list(in, in::latin)),
+                        in.varint(),
+                        (int) in.varint(),
+                        in.bool());
+            case 'D' -> new Delete(Selection.read(in));
+            case 'O' -> new Routes(in.latin(), in.text());
+            default -> null;
+        };
+    }
+
+    private static <T> List<T> list(ByteReader in, Supplier<T> element) {
+        return Stream.generate(element).limit(in.varint()).toList();
+    }
+}

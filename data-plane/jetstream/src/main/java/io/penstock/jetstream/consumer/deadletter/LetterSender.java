@@ -1,0 +1,157 @@
+package io.penstock.jetstream.consumer.deadletter;
+
+import io.penstock.jetstream.consumer.context.ConsumerContext;
+import io.penstock.jetstream.consumer.context.ProgressWriter;
+import io.penstock.jetstream.state.consumer.ConsumerState;
+import io.penstock.jetstream.state.consumer.DeadLetter;
+import io.penstock.jetstream.state.consumer.DeadLetterOps;
+import io.penstock.jetstream.state.consumer.DeadLetterState;
+import io.penstock.jetstream.state.consumer.RedrivenMessage;
+import io.penstock.protocol.jetstream.StreamConfig;
+import io.penstock.storage.StorageException;
+import io.penstock.storage.StoredMessage;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * Has the dead-letter stream store one consumer's waiting dead letters, oldest first, and then lets the consumer be done
+ * with them. That stream knows a repeated one by its {@link Ticket}. Owned by the loop.
+ */
+final class LetterSender {
+    private final ConsumerContext context;
+    private final ProgressWriter progress;
+    private final StreamLookup streams;
+    private final Steps steps;
+    private final Runnable settled;
+
+    /** The dead letters up to this number are in the log when a step runs. */
+    private long logged;
+
+    /** The message that the pool read last. */
+    private long prefetched;
+
+    /** @param settled is run when fewer dead letters wait */
+    LetterSender(ConsumerContext context, ProgressWriter progress, StreamLookup streams, Runnable settled) {
+        this.settled = settled;
+        this.context = context;
+        this.progress = progress;
+        this.streams = streams;
+        this.steps = new Steps(context, progress, this::step);
+    }
+
+    /** A sender for {@link Ticket tickets} that no other consumer or redrive has. */
+    static long newSender(ConsumerContext context, ConsumerState consumer) {
+        long ofNames = (long) context.streamName().hashCode() << Integer.SIZE
+                ^ consumer.name().hashCode();
+        return (context.group().random().nextLong() ^ ofNames ^ context.loop().now()) | 1;
+    }
+
+    void wake() {
+        if (!steps.busy() && !letters().waiting().isEmpty()) {
+            if (letters().sender() == 0) {
+                progress.write(DeadLetterOps.sender(newSender(context, progress.live())));
+            }
+            logged = letters().lastNumber();
+            steps.next();
+        }
+    }
+
+    void stop() {
+        steps.stop();
+    }
+
+    /** Why the waiting dead letters are not stored; null when nothing is known against it. */
+    String error() {
+        return letters().waiting().isEmpty() ? null : steps.error();
+    }
+
+    private void step() {
+        // While the target refuses, one message is enough to find out.
+        List<DeadLetter> due = letters().waiting().stream()
+                .limit(steps.error() == null ? LetterRequest.MOST_MESSAGES : 1)
+                .takeWhile(letter -> letter.number() <= logged)
+                .toList();
+        if (due.isEmpty()) {
+            steps.rest();
+            wake();
+            return;
+        }
+        String subject = progress.live().features().deadLetterSubject();
+        List<DeadLetter> gone =
+                due.stream().takeWhile(letter -> !exists(letter)).toList();
+        StreamConfig target = subject.isEmpty() ? null : streams.taking(subject);
+        if (!gone.isEmpty()) {
+            settle(gone.getLast().number(), DeadLetter.Outcome.REMOVED);
+        } else if (subject.isEmpty()) {
+            settle(due.stream().takeWhile(this::exists).toList().getLast().number(), DeadLetter.Outcome.KEPT);
+        } else if (target == null) {
+            steps.retry(StreamLookup.noStreamTakes(subject));
+        } else {
+            try {
+                send(due, target.name(), subject);
+            } catch (StorageException e) {
+                steps.retry("message " + due.getFirst().sequence() + " or a later one can not be read");
+            }
+        }
+    }
+
+    private void send(List<DeadLetter> due, String target, String subject) {
+        List<LetterRequest.Message> batch = new ArrayList<>();
+        long bytes = 0;
+        for (DeadLetter letter : due) {
+            if (bytes >= LetterRequest.MOST_BYTES || !exists(letter)) {
+                break;
+            }
+            RedrivenMessage redriven = progress.live().redriven(letter.sequence());
+            Runnable prefetch = redriven != null || letter.sequence() == prefetched
+                    ? null
+                    : context.store().prefetch(letter.sequence());
+            if (prefetch != null && batch.isEmpty()) {
+                prefetched = letter.sequence();
+                steps.read(prefetch);
+                return;
+            }
+            LetterRequest.Message message = prefetch == null ? messageOf(letter, redriven) : null;
+            if (message == null) {
+                break;
+            }
+            batch.add(message);
+            bytes += message.headers().length + message.payload().length;
+        }
+        if (batch.isEmpty()) {
+            settle(due.getFirst().number(), DeadLetter.Outcome.KEPT);
+            return;
+        }
+        steps.ask(target, new LetterRequest.Store(letters().sender(), subject, batch), reply -> {
+            if (reply.stored() > 0) {
+                settle(batch.get(reply.stored() - 1).number(), DeadLetter.Outcome.STORED);
+            } else {
+                steps.retry(reply.error());
+            }
+        });
+    }
+
+    /** Null when the message can not become a dead letter. */
+    private LetterRequest.Message messageOf(DeadLetter letter, RedrivenMessage redriven) {
+        ConsumerState live = progress.live();
+        StoredMessage message = redriven == null ? context.store().load(letter.sequence()) : redriven.stored();
+        int deliveries = live.pending().get(letter.sequence()).deliveries();
+        byte[] headers = LetterHeaders.ofDeadLetter(message, context.streamName(), live.name(), letter, deliveries);
+        return headers == null ? null : new LetterRequest.Message(letter.number(), headers, message.payload());
+    }
+
+    private void settle(long number, DeadLetter.Outcome outcome) {
+        progress.write(DeadLetterOps.settle(number, outcome));
+        logged = letters().lastNumber();
+        steps.succeeded();
+        settled.run();
+    }
+
+    private boolean exists(DeadLetter letter) {
+        return progress.exists(letter.sequence());
+    }
+
+    private DeadLetterState letters() {
+        return progress.live().deadLetters();
+    }
+}

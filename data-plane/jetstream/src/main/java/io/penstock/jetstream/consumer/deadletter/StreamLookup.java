@@ -1,0 +1,43 @@
+package io.penstock.jetstream.consumer.deadletter;
+
+import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.account.StreamDirectory;
+import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.group.GroupContext;
+import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/** Finds the configurations of an account's streams, wherever they are led. Called on the loop. */
+public record StreamLookup(GroupContext group, AccountContext account) {
+    /** The stream that takes a subject, or null. */
+    public StreamConfig taking(String subject) {
+        if (group.assignments() != null) {
+            StreamAssignment found = group.assignments().taking(account.name(), subject);
+            return found == null ? null : found.config();
+        }
+        StreamDirectory directory = account.shared().directory();
+        String name = directory.overlapping(subject, "");
+        StreamDirectory.Entry entry = name == null ? null : directory.get(name);
+        return entry == null ? null : entry.config();
+    }
+
+    public boolean exists(String name) {
+        return group.assignments() == null
+                ? account.shared().directory().get(name) != null
+                : group.assignments().get(account.name(), name) != null;
+    }
+
+    public Stream<StreamConfig> all() {
+        return group.assignments() == null
+                ? account.shared().directory().entries().stream().map(StreamDirectory.Entry::config)
+                : StreamSupport.stream(
+                                group.assignments().ofAccount(account.name()).spliterator(), false)
+                        .map(StreamAssignment::config);
+    }
+
+    /** What to tell when {@link #taking} finds nothing. */
+    public static String noStreamTakes(String subject) {
+        return "no stream takes the subject " + subject;
+    }
+}

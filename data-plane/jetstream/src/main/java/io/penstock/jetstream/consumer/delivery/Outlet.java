@@ -1,0 +1,104 @@
+package io.penstock.jetstream.consumer.delivery;
+
+import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.consumer.context.ProgressWriter;
+import io.penstock.jetstream.state.header.Headers;
+import java.util.ArrayDeque;
+
+/**
+ * The way from one consumer to its receivers. Usually everything goes at once. With a key token, a message goes only when
+ * the log has its delivery, and so the acknowledgement of the key's message before: a new leader then knows every message
+ * that is in flight. Status messages keep their place behind such messages. Owned by the loop.
+ */
+final class Outlet {
+    /** No further message is handed out while so much waits for the log. */
+    private static final long MOST_WAITING_BYTES = 1 << 20;
+
+    private static final int ITEM_BYTES = 160;
+
+    private record Item(String route, Outgoing message) {}
+
+    private final AccountContext account;
+    private final ProgressWriter progress;
+    private final Runnable wake;
+
+    /** Null until something has to wait. */
+    private ArrayDeque<Item> waiting;
+
+    private long waitingBytes;
+
+    Outlet(AccountContext account, ProgressWriter progress, Runnable wake) {
+        this.account = account;
+        this.progress = progress;
+        this.wake = wake;
+    }
+
+    /** Answers whether anybody listens. If so, the caller notes the delivery within this turn. */
+    boolean deliver(String route, Outgoing message) {
+        if (waitingBytes == 0 && progress.features().keyToken() == 0) {
+            return message.deliver(account, route);
+        }
+        if (!account.hasInterest(route)) {
+            return false;
+        }
+        queue(new Item(route, message));
+        return true;
+    }
+
+    /** Sends a message that has only a status and header lines. */
+    void status(String route, String reply, byte[] headers) {
+        if (waitingBytes == 0) {
+            account.send(route, reply, headers, Headers.NONE);
+        } else {
+            queue(new Item(route, new Outgoing(route, reply, headers, Headers.NONE)));
+        }
+    }
+
+    private void queue(Item item) {
+        if (waiting == null) {
+            waiting = new ArrayDeque<>();
+        }
+        ArrayDeque<Item> queue = waiting;
+        queue.add(item);
+        waitingBytes += bytes(item);
+        progress.afterLogged(() -> {
+            // The queue is empty when it was given up.
+            if (!queue.isEmpty()) {
+                boolean wasFull = isFull();
+                send(queue.remove());
+                if (wasFull) {
+                    wake.run();
+                }
+            }
+        });
+    }
+
+    private void send(Item item) {
+        waitingBytes -= bytes(item);
+        item.message.deliver(account, item.route);
+    }
+
+    private static long bytes(Item item) {
+        return (long) ITEM_BYTES + item.message.headers().length + item.message.payload().length;
+    }
+
+    boolean isFull() {
+        return waitingBytes >= MOST_WAITING_BYTES;
+    }
+
+    /** Gives up the messages that wait; the log may or may not get their deliveries. Status messages are sent. */
+    void abandon() {
+        while (waiting != null && !waiting.isEmpty()) {
+            Item item = waiting.remove();
+            if (item.message.reply() == null) {
+                send(item);
+            }
+        }
+        waiting = null;
+        waitingBytes = 0;
+    }
+
+    long memoryBytes() {
+        return waitingBytes;
+    }
+}

@@ -1,0 +1,114 @@
+package io.penstock.jetstream.state.consumer;
+
+import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.AckPolicy;
+import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.ConsumerConfig;
+import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.JsException;
+import java.util.Locale;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/**
+ * What a consumer's metadata switches on.
+ *
+ * @param deadLetterSubject where messages go that are given up; empty for nowhere
+ * @param keyToken the subject token, counted from 1, whose values are each delivered one message at a time; 0 for none
+ */
+public record ConsumerFeatures(String deadLetterSubject, int keyToken) {
+    public static final String PREFIX = "penstock.";
+    public static final String DEAD_LETTER_SUBJECT = "penstock.dead_letter_subject";
+    public static final String KEY_TOKEN = "penstock.key_token";
+    public static final ConsumerFeatures NONE = new ConsumerFeatures("", 0);
+
+    private static final int MOST_KEY_TOKEN = 255;
+    private static final int MOST_SUBJECT_BYTES = 1_024;
+    private static final Pattern DIGITS = Pattern.compile("[0-9]{1,9}");
+
+    /** The features of a stored consumer. An earlier release stored any metadata; if that is not valid, none is on. */
+    public static ConsumerFeatures of(ConsumerConfig config) {
+        if (!config.metadata().containsKey(DEAD_LETTER_SUBJECT)
+                && !config.metadata().containsKey(KEY_TOKEN)) {
+            return NONE;
+        }
+        try {
+            return checked(config);
+        } catch (JsException e) {
+            return NONE;
+        }
+    }
+
+    /** @throws JsException when the metadata is not valid, or does not fit the rest of the configuration */
+    public static ConsumerFeatures checked(ConsumerConfig config) {
+        for (String key : new TreeSet<>(config.metadata().keySet())) {
+            boolean ours = key.strip().toLowerCase(Locale.ROOT).startsWith(PREFIX);
+            if (ours && !key.equals(DEAD_LETTER_SUBJECT) && !key.equals(KEY_TOKEN)) {
+                throw invalid(
+                        "\"" + key + "\" is not known; the keys are " + DEAD_LETTER_SUBJECT + " and " + KEY_TOKEN);
+            }
+        }
+        String subject = config.metadata().get(DEAD_LETTER_SUBJECT);
+        String token = config.metadata().get(KEY_TOKEN);
+        return new ConsumerFeatures(
+                subject == null ? "" : subject(subject.strip(), config),
+                token == null ? 0 : token(token.strip(), config));
+    }
+
+    private static String subject(String subject, ConsumerConfig config) {
+        if (!isTarget(subject)) {
+            throw invalid(
+                    DEAD_LETTER_SUBJECT + " must be one subject without wildcards or spaces, not \"" + subject + "\"");
+        }
+        if (!ConsumerRules.takesAcks(config)) {
+            throw invalid(DEAD_LETTER_SUBJECT + " needs ack policy explicit or all");
+        }
+        if (config.memStorage()) {
+            throw invalid(
+                    DEAD_LETTER_SUBJECT + " can not be used with mem_storage, which may lose waiting dead letters");
+        }
+        return subject;
+    }
+
+    /** Whether dead letters or redriven messages can be stored under this subject. */
+    public static boolean isTarget(String subject) {
+        String wire = Subjects.fromUtf8(subject);
+        return wire.length() <= MOST_SUBJECT_BYTES
+                && Subjects.isValidLiteral(wire)
+                && subject.chars().noneMatch(c -> Character.isSpaceChar(c) || Character.isISOControl(c) || c == 0xFEFF);
+    }
+
+    private static int token(String text, ConsumerConfig config) {
+        int token = DIGITS.matcher(text).matches() ? Integer.parseInt(text) : 0;
+        if (token < 1 || token > MOST_KEY_TOKEN) {
+            throw invalid(KEY_TOKEN + " must be the position of a subject token, from 1 to " + MOST_KEY_TOKEN
+                    + ", not \"" + text + "\"");
+        }
+        if (config.ackPolicy() != AckPolicy.EXPLICIT) {
+            throw invalid(KEY_TOKEN + " needs ack policy explicit");
+        }
+        return token;
+    }
+
+    /** The error for metadata that can not be accepted. */
+    public static JsException invalid(String cause) {
+        return new JsException(new ApiError(400, JsError.CONSUMER_CREATE.code(), "consumer metadata " + cause));
+    }
+
+    public boolean hasDeadLetters() {
+        return !deadLetterSubject.isEmpty();
+    }
+
+    /** The key of a wire subject. Subjects with too few tokens share the empty key. */
+    public String keyOf(String subject) {
+        int from = 0;
+        for (int token = 1; token < keyToken; token++) {
+            from = subject.indexOf('.', from) + 1;
+            if (from == 0) {
+                return "";
+            }
+        }
+        int end = subject.indexOf('.', from);
+        return subject.substring(from, end < 0 ? subject.length() : end);
+    }
+}

@@ -1,0 +1,44 @@
+package io.penstock.jetstream.state.consumer;
+
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.storage.StoredMessage;
+
+/**
+ * A dead letter that was given back to its consumer. The consumer's state holds the whole message, because it may have left
+ * its stream and no other consumer is to see it.
+ *
+ * @param key its key in the {@link PendingSet}: {@link #FIRST_KEY} plus the time that its ack subject shows
+ * @param sequence what it had in its stream
+ * @param subject wire bytes
+ */
+public record RedrivenMessage(long key, long sequence, String subject, byte[] headers, byte[] payload) {
+    /** Above every stream sequence that an ack subject can carry. */
+    public static final long FIRST_KEY = 1L << 62;
+
+    /** A consumer takes no further redriven message while it holds so many, or so many bytes. */
+    public static final int MOST_MESSAGES = 1_000;
+
+    public static final int MOST_BYTES = 4 << 20;
+
+    public RedrivenMessage withKey(long newKey) {
+        return new RedrivenMessage(newKey, sequence, subject, headers, payload);
+    }
+
+    /** The message as it is delivered. */
+    public StoredMessage stored() {
+        return new StoredMessage(sequence, key - FIRST_KEY, subject, headers, payload);
+    }
+
+    public long memoryBytes() {
+        return 128L + subject.length() + headers.length + payload.length;
+    }
+
+    public void write(ByteWriter out) {
+        out.varint(key).varint(sequence).latin(subject).block(headers).block(payload);
+    }
+
+    public static RedrivenMessage read(ByteReader in) {
+        return new RedrivenMessage(in.varint(), in.varint(), in.latin(), in.block(), in.block());
+    }
+}

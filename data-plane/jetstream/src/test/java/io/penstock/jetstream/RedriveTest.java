@@ -1,0 +1,179 @@
+package io.penstock.jetstream;
+
+import static io.penstock.jetstream.TestingWorker.SECOND;
+import static io.penstock.jetstream.TestingWorker.deadLetters;
+import static io.penstock.jetstream.TestingWorker.payloads;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.broker.internal.PublishRights;
+import io.penstock.jetstream.TestingNode.Message;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RedriveTest {
+    private final TestingNode node = new TestingNode().start();
+    private final TestingWorker worker = new TestingWorker(node, "ORDERS", "c");
+
+    /** Makes dead letters m1 and so on. */
+    private void fail(String retention, int count) {
+        node.createStream("DEAD", "\"subjects\":[\"dead.>\"]");
+        node.createStream("ORDERS", "\"subjects\":[\"orders.>\"],\"retention\":\"" + retention + "\"");
+        worker.put(deadLetters("dead.orders") + ",\"max_deliver\":2,\"max_ack_pending\":-1");
+        IntStream.rangeClosed(1, count).forEach(i -> node.send("orders.new", null, "m" + i, "Trace", "t" + i));
+        node.loop.runAll();
+        worker.answerAll("+TERM");
+        node.loop.advance(SECOND);
+    }
+
+    private JsonNode redrive(String body) {
+        JsonNode answer = worker.api("REDRIVE", body);
+        node.loop.advance(SECOND / 50);
+        return answer;
+    }
+
+    private String state() {
+        return worker.status().at("/redrive/state").asText();
+    }
+
+    @Test
+    void givesAMessageThatLeftItsStreamBackAndSurvivesACrashAndAReset() {
+        fail("workqueue", 3);
+        assertThat(redrive("{\"sequences\":[2,9,2]}").toString())
+                .contains("\"matched\":1,\"bytes\":2,\"skipped\":1,\"complete\":true");
+        assertThat(payloads(worker.stored("DEAD"))).containsExactly("m1", "m3");
+        node.checkpoint();
+        node.crash();
+        worker.api("RESET", "");
+        assertThat(worker.info().get("num_pending").asInt()).isOne();
+        assertThat(worker.info().at("/ack_floor/stream_seq").asInt()).isEqualTo(3);
+
+        Message again = worker.next();
+        assertThat(again.subject()).isEqualTo("orders.new");
+        assertThat(again.reply()).startsWith("$JS.ACK.ORDERS.c.1.2.");
+        assertThat(again.headers()).isEqualTo("NATS/1.0\r\nTrace: t2\r\nPenstock-Redriven: DEAD 2\r\n\r\n");
+        assertThat(worker.status().at("/pending/0/redriven").asBoolean()).isTrue();
+        worker.answer("+ACK", again);
+        assertThat(worker.status().get("pending")).isEmpty();
+        assertThat(state()).isEqualTo("done");
+        assertThat(worker.stored("ORDERS")).isEmpty();
+    }
+
+    @Test
+    void leavesOtherConsumersAndTheirDeadLettersAlone() {
+        fail("limits", 2);
+        TestingWorker other = new TestingWorker(node, "ORDERS", "other");
+        other.put(deadLetters("dead.orders"));
+        other.answerAll("+TERM");
+        assertThat(redrive("{\"all\":true,\"dry_run\":true}").get("matched").asInt())
+                .isEqualTo(2);
+        assertThat(worker.stored("DEAD")).hasSize(4);
+        redrive("{\"all\":true}");
+        assertThat(worker.answerAll("+ACK")).containsExactly("m1", "m2");
+        assertThat(other.fetch(9)).isEmpty();
+        assertThat(worker.stored("DEAD"))
+                .extracting(m -> m.header("Penstock-Dead-Consumer"))
+                .containsExactly("other", "other");
+        assertThat(worker.stored("ORDERS")).hasSize(2);
+    }
+
+    @Test
+    void makesADeadLetterAgainOfOneThatFailsAgainAndDoesNotTakeThatUp() {
+        fail("workqueue", 1);
+        redrive("{\"all\":true}");
+        worker.answerAll("-NAK");
+        worker.answerAll("-NAK");
+        assertThat(worker.fetch(1)).isEmpty();
+        Message letter = worker.stored("DEAD").getFirst();
+        assertThat(letter.header("Penstock-Dead-Reason")).isEqualTo("max_deliver");
+        assertThat(letter.header("Penstock-Dead-Sequence")).isEqualTo("1");
+        assertThat(letter.headers()).doesNotContain("Hops", "Redriven");
+    }
+
+    @Test
+    void advancesAsTheConsumerAcknowledges() {
+        fail("workqueue", 1_300);
+        redrive("{\"all\":true}");
+        assertThat(worker.stored("DEAD")).hasSize(300);
+        assertThat(worker.status().at("/redrive/error").asText()).contains("yet to acknowledge");
+        assertThat(redrive("{\"all\":true}").at("/error/code").asInt()).isEqualTo(409);
+        assertThat(worker.answerAll("+ACK")).hasSize(1_000);
+        assertThat(worker.answerAll("+ACK")).hasSize(300).endsWith("m1300");
+        assertThat(state()).isEqualTo("done");
+    }
+
+    @Test
+    void keepsItsRateAndCanBeCancelled() {
+        fail("workqueue", 100);
+        redrive("{\"all\":true,\"rate\":10}");
+        node.loop.advance(2 * SECOND);
+        assertThat(worker.status().at("/redrive/done").asInt()).isEqualTo(21);
+        redrive("{\"cancel\":true}");
+        node.loop.advance(20 * SECOND);
+        assertThat(state()).isEqualTo("cancelled");
+        assertThat(worker.answerAll("+ACK")).hasSize(21);
+        assertThat(worker.stored("DEAD")).hasSize(79);
+    }
+
+    @Test
+    void republishesWhatTheTargetTakesAndLeavesTheRest() {
+        fail("workqueue", 5);
+        node.createStream("RETRY", "\"subjects\":[\"retry\"],\"max_msgs\":2,\"discard\":\"new\"");
+        redrive("{\"all\":true,\"subject\":\"retry\"}");
+        assertThat(worker.status().at("/redrive/error").asText()).contains("maximum messages exceeded");
+        node.api("STREAM.MSG.DELETE.DEAD", "{\"seq\":3}");
+        node.api("STREAM.MSG.DELETE.RETRY", "{\"seq\":1}");
+        node.crash();
+        node.loop.advance(3 * SECOND);
+        redrive("{\"cancel\":true}");
+        assertThat(worker.status().get("redrive").toString())
+                .contains("\"state\":\"cancelled\"", "\"done\":3,\"skipped\":1");
+        assertThat(payloads(worker.stored("RETRY"))).containsExactly("m2", "m4");
+        assertThat(payloads(worker.stored("DEAD"))).containsExactly("m5");
+        assertThat(worker.fetch(1)).isEmpty();
+    }
+
+    @Test
+    void failsRatherThanTakeMessagesOfANewStreamOfTheSameName() {
+        fail("workqueue", 5);
+        redrive("{\"all\":true,\"rate\":1}");
+        node.api("STREAM.DELETE.DEAD", "");
+        node.createStream("DEAD", "\"subjects\":[\"dead.>\"]");
+        node.loop.advance(3 * SECOND);
+        assertThat(state()).isEqualTo("failed");
+    }
+
+    @Test
+    void needsThePermissionsToReadDeleteAndPublish() {
+        fail("workqueue", 1);
+        for (String denied : List.of("$JS.API.STREAM.MSG.GET.DEAD", "$JS.API.STREAM.MSG.DELETE.DEAD", "orders.again")) {
+            node.client.rights = new PublishRights(false, List.of(), List.of(denied));
+            assertThat(redrive("{\"all\":true,\"subject\":\"orders.again\"}")
+                            .at("/error/description")
+                            .asText())
+                    .endsWith("publish to " + denied);
+        }
+        assertThat(worker.stored("DEAD")).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        {}                               | exactly one of
+        {"all":true,"sequences":[1]}     | exactly one of
+        {"sequences":[]}                 | 1 to 1000 sequences
+        {"sequences":[0]}                | 1 to 1000 sequences
+        {"all":true,"dryrun":true}       | dryrun
+        {"all":true,"rate":1000001}      | messages a second
+        {"all":true,"subject":"a.*"}     | without wildcards
+        {"all":true,"subject":"nowhere"} | no stream takes
+        {"cancel":true}                  | no redrive to cancel
+        """)
+    void refusesABadRequestWithItsCause(String body, String cause) {
+        fail("workqueue", 1);
+        assertThat(redrive(body).at("/error/description").asText()).contains(cause);
+        assertThat(worker.stored("DEAD")).hasSize(1);
+    }
+}

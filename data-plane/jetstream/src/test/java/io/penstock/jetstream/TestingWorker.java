@@ -1,0 +1,89 @@
+package io.penstock.jetstream;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.jetstream.TestingNode.Inbox;
+import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.protocol.SubjectFilter;
+import io.penstock.storage.StoredMessage;
+import io.penstock.storage.StreamStore;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/** A client of one pull consumer on a {@link TestingNode}. */
+record TestingWorker(TestingNode node, String stream, String consumer) {
+    static final long SECOND = 1_000_000_000L;
+
+    /** The messages that are there now. */
+    List<Message> fetch(int most) {
+        Inbox inbox = node.inbox();
+        node.send(
+                "$JS.API.CONSUMER.MSG.NEXT." + stream + "." + consumer,
+                inbox.subject,
+                "{\"batch\":" + most + ",\"expires\":10000000}");
+        node.loop.advance(SECOND / 50);
+        inbox.close();
+        return inbox.messages.stream().filter(m -> m.status().isEmpty()).toList();
+    }
+
+    Message next() {
+        return fetch(1).getFirst();
+    }
+
+    /** Answers messages, and lets their progress reach the log. */
+    void answer(String body, Message... messages) {
+        Arrays.stream(messages).forEach(message -> node.send(message.reply(), null, body));
+        node.loop.advance(SECOND / 50);
+    }
+
+    /** Fetches what is there and gives all of it the same answer; answers the payloads. */
+    List<String> answerAll(String body) {
+        List<Message> messages = fetch(100_000);
+        answer(body, messages.toArray(Message[]::new));
+        return payloads(messages);
+    }
+
+    static List<String> payloads(List<Message> messages) {
+        return messages.stream().map(Message::payload).toList();
+    }
+
+    JsonNode info() {
+        return api("INFO", "");
+    }
+
+    JsonNode status() {
+        return api("STATUS", "");
+    }
+
+    JsonNode api(String verb, String body) {
+        return node.api("CONSUMER." + verb + "." + stream + "." + consumer, body);
+    }
+
+    /** Creates or updates the consumer, with explicit acks unless {@code more} says otherwise. */
+    JsonNode put(String more) {
+        return node.createConsumer(
+                stream, consumer, "\"ack_policy\":\"explicit\"" + (more.isEmpty() ? "" : "," + more));
+    }
+
+    static String deadLetters(String subject) {
+        return "\"metadata\":{\"penstock.dead_letter_subject\":\"" + subject + "\"}";
+    }
+
+    /** What a stream holds. */
+    static List<Message> stored(StreamMachine stream) {
+        List<Message> all = new ArrayList<>();
+        StreamStore store = stream.store();
+        for (long s = store.nextSequence(SubjectFilter.ALL, 1);
+                s > 0;
+                s = store.nextSequence(SubjectFilter.ALL, s + 1)) {
+            StoredMessage m = store.load(s);
+            all.add(Message.of(new TestingMessage(m.subject(), null, m.headers(), m.payload())));
+        }
+        return all;
+    }
+
+    List<Message> stored(String name) {
+        return stored(node.stream(name).machine());
+    }
+}
