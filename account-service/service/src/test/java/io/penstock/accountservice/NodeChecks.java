@@ -216,7 +216,7 @@ abstract class NodeChecks {
     }
 
     @Test
-    void theControlPlanesUserManagesStreamsAndNothingElse() throws Exception {
+    void theControlPlanesUserManagesStreamsAndWritesButSubscribesToNothing() throws Exception {
         createAccountWithWorkers();
         List<String> errors = new CopyOnWriteArrayList<>();
         Answer credential = controlPlane.post(
@@ -226,11 +226,14 @@ abstract class NodeChecks {
             streams.addStream(orders());
             assertThat(streams.getStreamInfo("ORDERS").getConfiguration().getSubjects())
                     .containsExactly("orders.>");
-            management.publish("orders.new", new byte[0]);
+            assertThat(management
+                            .jetStream(PATIENT)
+                            .publish("orders.new", new byte[0])
+                            .getSeqno())
+                    .isEqualTo(1);
             management.subscribe("orders.>");
             await().atMost(LIMIT)
                     .untilAsserted(() -> assertThat(errors)
-                            .anyMatch(e -> e.toLowerCase(Locale.ROOT).contains("publish to \"orders.new\""))
                             .anyMatch(e -> e.toLowerCase(Locale.ROOT).contains("subscription to \"orders.>\"")));
         }
     }

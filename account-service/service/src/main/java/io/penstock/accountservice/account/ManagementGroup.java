@@ -11,19 +11,11 @@ public final class ManagementGroup {
     static final String DESCRIPTION = "Short-lived users of the control plane, for the JetStream API";
 
     /**
-     * JetStream's API in the account, its key-value and object buckets, and what the account may ask about itself. Nothing of the
-     * tenant's other subjects.
+     * Publishes anywhere in the account, because schedules and counters are written on the subjects of the tenant's streams. Receives
+     * only answers.
      */
     static final TemplateSpec TEMPLATE = new TemplateSpec(
-            new PermissionsSpec.Rules(
-                    List.of(
-                            "$JS.API.>",
-                            "$JS.ACK.>",
-                            "$KV.>",
-                            "$O.>",
-                            "$SYS.REQ.USER.INFO",
-                            "$SYS.REQ.ACCOUNT.PING.STATZ"),
-                    List.of()),
+            new PermissionsSpec.Rules(List.of(">"), List.of()),
             new PermissionsSpec.Rules(List.of("_INBOX.>"), List.of()),
             null,
             null,
