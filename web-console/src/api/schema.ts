@@ -2410,6 +2410,387 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/accounts/{account}/streams/{stream}/status": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** State and lag of mirror and sources; dropped and refused messages */
+        get: operations["getStreamStatus"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/kv/{bucket}/status": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** State and lag of a bucket's mirror and sources */
+        get: operations["getKvBucketStatus"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/schedules": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List schedules
+         * @description Oldest first. `page[size]` at most 100. A page can be short and still have a next one.
+         */
+        get: operations["listSchedules"];
+        put?: never;
+        /**
+         * Schedule messages
+         * @description The stream needs `allow_msg_schedules`. A dry run does not check `pattern` and `time_zone`.
+         */
+        post: operations["createSchedule"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/schedules/{subject}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get a schedule */
+        get: operations["getSchedule"];
+        put?: never;
+        post?: never;
+        /** Cancel a schedule */
+        delete: operations["cancelSchedule"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/counters": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List counters
+         * @description In order of subjects. `page[size]` at most 100.
+         */
+        get: operations["listCounters"];
+        put?: never;
+        /**
+         * Add to a counter
+         * @description The stream needs `allow_msg_counter`. A counter starts at 0. If the broker's answer was lost, a repeat with the same `Idempotency-Key` within the stream's `duplicate_window` does not add again.
+         */
+        post: operations["addToCounter"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/counters/{subject}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get a counter */
+        get: operations["getCounter"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/consumers/{consumer}/status": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Why a consumer is stuck; its counts, ack latency and redrive */
+        get: operations["getConsumerStatus"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/consumers/{consumer}/pending": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List messages that wait for an acknowledgement
+         * @description `page[size]` at most 100.
+         */
+        get: operations["listPendingMessages"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/consumers/{consumer}/actions/set-up-dead-letters": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Set up dead letters for a consumer
+         * @description Finds or makes the stream that stores them, then sets `dead_letter_subject` and `max_deliver`. Making or changing the stream needs `streams:write`. Safe to repeat. A dry run has the same answer and changes nothing.
+         */
+        post: operations["setUpDeadLetters"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/consumers/{consumer}/actions/redrive": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Redrive dead letters
+         * @description Goes on after the answer; the consumer's status shows the progress. A message leaves the dead-letter stream once it is handed over. A dry run has the count in `affected.messages`.
+         */
+        post: operations["redriveDeadLetters"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/consumers/{consumer}/actions/cancel-redrive": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Stop a redrive
+         * @description What was not handed over stays in the dead-letter stream. Without a running redrive nothing happens.
+         */
+        post: operations["cancelRedrive"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/dead-letter-consumers": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List the consumers that have dead letters set up
+         * @description In order of streams and names. `page[size]` at most 100.
+         */
+        get: operations["listDeadLetterConsumers"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/dead-letters": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List an account's dead letters
+         * @description By dead-letter stream, and newest first within one. Looks in the streams that take a consumer's `dead_letter_subject`, and in those that `set-up-dead-letters` made, so the dead letters of a deleted consumer stay findable. With `stream` and `consumer` of an existing consumer it looks only at that one's subject. `page[size]` at most 100. A page can be short or empty and still have a next one.
+         */
+        get: operations["listDeadLetters"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/dead-letters/actions/discard": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Discard dead letters
+         * @description A dry run has the same answer and changes nothing.
+         */
+        post: operations["discardDeadLetters"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/stream-shares": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the shares of an account's streams */
+        get: operations["listStreamShares"];
+        put?: never;
+        /**
+         * Share a stream for mirroring
+         * @description Needs `messages:read` too. Takes two of the owner's `exports` and, once accepted, two of the target's `imports`; they are not listed with the others. The target can read this stream and nothing else.
+         */
+        post: operations["createStreamShare"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/stream-shares/{stream_share}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get a stream share */
+        get: operations["getStreamShare"];
+        put?: never;
+        post?: never;
+        /** Revoke a stream share; its mirrors stall and keep what they have */
+        delete: operations["deleteStreamShare"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/stream-offers": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the streams that other accounts share with this one */
+        get: operations["listStreamOffers"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/stream-offers/{stream_share}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get a stream offer */
+        get: operations["getStreamOffer"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/stream-offers/{stream_share}/actions/accept": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Accept a stream offer, and make a mirror if asked */
+        post: operations["acceptStreamOffer"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/stream-offers/{stream_share}/actions/decline": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Decline a stream offer; its mirrors stall */
+        post: operations["declineStreamOffer"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
 }
 export type webhooks = Record<string, never>;
 export interface components {
@@ -3376,6 +3757,7 @@ export interface components {
              */
             first_seq?: string | null;
             placement?: components["schemas"]["Placement"] | null;
+            /** @description Null promotes a mirror: it stops copying, keeps its messages and takes publishes on `subjects` (default: its name). A mirror cannot be added or changed. */
             mirror?: components["schemas"]["StreamSource"] | null;
             sources?: components["schemas"]["StreamSource"][] | null;
             subject_transform?: components["schemas"]["SubjectTransform"] | null;
@@ -3534,6 +3916,8 @@ export interface components {
             etag: components["schemas"]["ETag"];
             /** @description While true a deletion is refused with 409 deletion_protected. */
             deletion_protection: boolean;
+            /** @description Only with `include_status=true`. */
+            status?: components["schemas"]["StreamStatus"] | null;
         } & {
             [key: string]: unknown;
         };
@@ -3743,6 +4127,13 @@ export interface components {
             metadata?: {
                 [key: string]: string;
             };
+            /** @description Messages that exhaust `max_deliver` or are terminated are stored by the stream that takes this subject. Kept as the metadata `penstock.dead_letter_subject`. */
+            dead_letter_subject?: string;
+            /**
+             * Format: int64
+             * @description At most one message for each value of this subject token (1 is the first) is in flight. Kept as the metadata `penstock.key_token`.
+             */
+            key_token?: number;
         };
         /** @description Merge patch: null takes a field back to the broker's default. A consumer has one filter setting: `filter_subject` or `filter_subjects` replaces whichever of the two it has, and null, "" or [] in either removes the filter unless the other one names a new filter. */
         ConsumerPatch: {
@@ -3830,6 +4221,13 @@ export interface components {
             metadata?: {
                 [key: string]: string | null;
             } | null;
+            /** @description Messages that exhaust `max_deliver` or are terminated are stored by the stream that takes this subject. Kept as the metadata `penstock.dead_letter_subject`. */
+            dead_letter_subject?: string | null;
+            /**
+             * Format: int64
+             * @description At most one message for each value of this subject token (1 is the first) is in flight. Kept as the metadata `penstock.key_token`.
+             */
+            key_token?: number | null;
         };
         SequencePair: {
             /** Format: uint64 */
@@ -3954,6 +4352,16 @@ export interface components {
             push_bound: boolean;
             cluster: components["schemas"]["ClusterInfo"] | null;
             etag: components["schemas"]["ETag"];
+            /** @description Only with `include_status=true`. */
+            status?: components["schemas"]["ConsumerStatus"] | null;
+            /** @description Messages that exhaust `max_deliver` or are terminated are stored by the stream that takes this subject. Kept as the metadata `penstock.dead_letter_subject`. */
+            dead_letter_subject?: string;
+            /**
+             * Format: int64
+             * @description At most one message for each value of this subject token (1 is the first) is in flight. Kept as the metadata `penstock.key_token`.
+             */
+            key_token?: number;
+            priority_groups_state?: components["schemas"]["PriorityGroupState"][];
         } & {
             [key: string]: unknown;
         };
@@ -5007,6 +5415,8 @@ export interface components {
             created_at: string;
             cluster: components["schemas"]["ClusterInfo"] | null;
             etag: components["schemas"]["ETag"];
+            /** @description Only with `include_status=true`. */
+            status?: components["schemas"]["StreamStatus"] | null;
         };
         /** @description Storage, compression aside, takes effect at once; `storage` and `mirror` are fixed later. */
         KvBucketCreate: {
@@ -5101,6 +5511,7 @@ export interface components {
              * @example 72h
              */
             limit_marker_ttl?: string | null;
+            /** @description Null promotes a mirror: it stops copying and takes writes. That needs the keys under the bucket's own name, so the mirror must have its origin's name or a subject transform. */
             mirror?: components["schemas"]["StreamSource"] | null;
             sources?: components["schemas"]["StreamSource"][] | null;
             republish?: components["schemas"]["Republish"] | null;
@@ -6368,6 +6779,496 @@ export interface components {
             /** Format: int64 */
             bytes_per_second: number;
         };
+        /** @description How far a mirror or source has copied its origin. */
+        SourceStatus: {
+            /** @description The origin's stream. */
+            name: string;
+            external: components["schemas"]["ExternalStream"] | null;
+            filter_subject: string | null;
+            /** @enum {string} */
+            state: "connecting" | "catching_up" | "current" | "stalled";
+            /**
+             * Format: uint64
+             * @description Messages of the origin that are not copied yet.
+             */
+            lag: string;
+            /**
+             * Format: duration-go
+             * @description How far the copy is behind in time.
+             * @example 72h
+             */
+            lag_time: string;
+            /**
+             * Format: uint64
+             * @description The origin's sequence that was copied last.
+             */
+            last_seq: string;
+            /** @description Null, or `origin_missing`, `origin_unreachable`, `origin_refused`, `origin_recreated`, `flow_control_unanswered`, `stream_full`, `account_limit`, `storage_full`, `sealed`, `suspended` or `message_refused`. New ones may be added. */
+            stall_reason: string | null;
+            /** @description The last failure, as a sentence. */
+            error: string | null;
+        };
+        ScheduleCounts: {
+            /** Format: uint64 */
+            count: string;
+            /** Format: date-time */
+            next_at: string | null;
+            /**
+             * Format: uint64
+             * @description Firings that the stream refused.
+             */
+            failed: string;
+            /** @description The last refusal. */
+            error: string | null;
+        };
+        StreamStatus: {
+            /**
+             * Format: date-time
+             * @description The counts start again when the stream gets a new leader.
+             */
+            counted_since: string | null;
+            schedules: components["schemas"]["ScheduleCounts"] | null;
+            /**
+             * Format: uint64
+             * @description Messages dropped by `discard: old`.
+             */
+            discarded: string;
+            /**
+             * Format: uint64
+             * @description Refused publishes that had no reply subject, so that nobody was told.
+             */
+            refused_without_reply: string;
+            mirror: components["schemas"]["SourceStatus"] | null;
+            sources: components["schemas"]["SourceStatus"][];
+        };
+        /** @description A message that makes the stream store others at given times. */
+        Schedule: {
+            /** @description A subject has one schedule. */
+            subject: string;
+            /** Format: uint64 */
+            seq: string;
+            pattern: string;
+            time_zone: string | null;
+            target: string;
+            source: string | null;
+            ttl: string | null;
+            rollup: boolean;
+            /**
+             * Format: date-time
+             * @description Null when it is not known.
+             */
+            next_at: string | null;
+            /** Format: date-time */
+            created_at: string;
+            /** @description Without those that define the schedule. */
+            headers: {
+                [key: string]: string[];
+            };
+            /**
+             * Format: int64
+             * @description Payload bytes, whole.
+             */
+            size: number;
+            payload: components["schemas"]["Payload"];
+        };
+        SchedulePage: {
+            data: components["schemas"]["Schedule"][];
+            page: components["schemas"]["Page"];
+        };
+        ScheduleCreate: {
+            /** @description A subject of the stream, without wildcards. */
+            subject: string;
+            /** @description `@at 2027-01-01T09:00:00Z`, `@every 5m`, `@hourly` and the like, or cron with six fields, seconds first. */
+            pattern: string;
+            /** @description Another subject of the stream, which gets the messages. */
+            target: string;
+            /** @description An IANA name, for cron. */
+            time_zone?: string;
+            /** @description Copies the last message of this subject instead of `payload`. */
+            source?: string;
+            /**
+             * Format: duration-go
+             * @description Life of each message; needs `allow_msg_ttl`.
+             * @example 72h
+             */
+            ttl?: string;
+            /** @description Each message replaces the earlier ones on `target`. */
+            rollup?: boolean;
+            /** @description At most 64; none that begins with `Nats-`. */
+            headers?: {
+                [key: string]: string;
+            };
+            payload?: string;
+            /** @enum {string} */
+            encoding?: "utf8" | "base64";
+            /** @description Replaces a schedule on the subject; without it that is 409. */
+            replace?: boolean;
+        };
+        Counter: {
+            subject: string;
+            /** @description A whole number of any size. */
+            value: string;
+            /** Format: uint64 */
+            seq: string;
+            /** Format: date-time */
+            updated_at: string;
+        };
+        CounterPage: {
+            data: components["schemas"]["Counter"][];
+            page: components["schemas"]["Page"];
+        };
+        CounterAdd: {
+            /** @description A subject of the stream, without wildcards. */
+            subject: string;
+            /** @description Such as "5" or "-1"; at most 1000 digits. */
+            increment: string;
+        };
+        PriorityGroupState: {
+            group: string;
+            pinned_client_id: string | null;
+            /** Format: date-time */
+            pinned_at: string | null;
+        };
+        /** @description From delivery to acknowledgement. */
+        AckLatency: {
+            /** Format: uint64 */
+            count: string;
+            /**
+             * Format: duration-go
+             * @example 72h
+             */
+            p50: string;
+            /**
+             * Format: duration-go
+             * @example 72h
+             */
+            p99: string;
+            /**
+             * Format: duration-go
+             * @example 72h
+             */
+            max: string;
+        };
+        DeadLetterCounts: {
+            /**
+             * Format: int64
+             * @description Dead letters that their stream has not taken yet.
+             */
+            waiting: number;
+            /**
+             * Format: uint64
+             * @description Handed over since `counted_since`.
+             */
+            stored: string;
+            /**
+             * Format: uint64
+             * @description Left their own stream, by its limits or a deletion, while they waited.
+             */
+            removed: string;
+            /** @description Why they wait. */
+            error: string | null;
+        };
+        Redrive: {
+            /** @enum {string} */
+            state: "running" | "cancelling" | "done" | "cancelled" | "failed";
+            /** Format: uint64 */
+            total: string;
+            /** Format: uint64 */
+            done: string;
+            /**
+             * Format: uint64
+             * @description Gone, or not this consumer's.
+             */
+            skipped: string;
+            subject: string | null;
+            /** Format: int64 */
+            rate: number | null;
+            /** Format: date-time */
+            started_at: string | null;
+            error: string | null;
+        };
+        ConsumerStatus: {
+            /** @description Null, or `ack_window_full`, `keys_blocked`, `paused`, `nobody_pulling`, `filter_matches_nothing` or `dead_letter_refused`. New ones may be added. */
+            stall_reason: string | null;
+            stall_detail: string | null;
+            /** Format: uint64 */
+            acks: string;
+            /** Format: uint64 */
+            naks: string;
+            /** Format: uint64 */
+            terms: string;
+            /** Format: uint64 */
+            redeliveries: string;
+            /**
+             * Format: date-time
+             * @description The counts start again when the consumer gets a new leader.
+             */
+            counted_since: string | null;
+            ack_latency: components["schemas"]["AckLatency"];
+            dead_letters: components["schemas"]["DeadLetterCounts"] | null;
+            /** @description The running or last one. */
+            redrive: components["schemas"]["Redrive"] | null;
+        };
+        /** @description Delivered and not acknowledged. */
+        PendingMessage: {
+            /** Format: uint64 */
+            stream_seq: string;
+            /** Format: uint64 */
+            consumer_seq: string;
+            /** @description `in_flight`, `awaiting_redelivery`, `awaiting_dead_letter`, `awaiting_key` or `awaiting_delivery`. New ones may be added. */
+            state: string;
+            subject: string | null;
+            /** Format: int64 */
+            deliveries: number;
+            /** Format: date-time */
+            delivered_at: string | null;
+        };
+        PendingMessagePage: {
+            data: components["schemas"]["PendingMessage"][];
+            page: components["schemas"]["Page"];
+        };
+        DeadLetterSetup: {
+            /** @description Default: the consumer's `dead_letter_subject`, else `dead.<stream>.<consumer>`. */
+            subject?: string;
+            /** @description Made, or given the subject, if no stream takes the subject. Default `DEAD_LETTERS`. */
+            dead_letter_stream?: components["schemas"]["StreamName"];
+            /**
+             * Format: int64
+             * @description Default: the consumer's, or 5 if that is unlimited.
+             */
+            max_deliver?: number;
+            /**
+             * Format: int64
+             * @description Of a stream that is made. When it is full, dead letters wait.
+             */
+            max_bytes?: number;
+        };
+        DeadLetterSetupResult: {
+            subject: string;
+            dead_letter_stream: components["schemas"]["StreamName"];
+            stream_created: boolean;
+            consumer: components["schemas"]["Consumer"];
+        };
+        /** @description Exactly one of `sequences` and `all`. */
+        RedriveRequest: {
+            /** @description Sequences in the dead-letter stream. */
+            sequences?: string[];
+            /** @description All of this consumer's dead letters. */
+            all?: boolean;
+            /**
+             * Format: int64
+             * @description Messages a second; without it as fast as they are taken.
+             */
+            rate?: number;
+            /** @description Publishes them there instead of giving them to this consumer; needs `messages:write`. */
+            subject?: string;
+        };
+        /** @description A consumer that has a `dead_letter_subject`. */
+        DeadLetterConsumer: {
+            stream: components["schemas"]["StreamName"];
+            consumer: components["schemas"]["ConsumerName"];
+            subject: string;
+            /** @description Null when no stream takes the subject. */
+            dead_letter_stream: string | null;
+            /**
+             * Format: uint64
+             * @description Stored on the subject, including those of other consumers with the same subject.
+             */
+            messages: string | null;
+            /** Format: int64 */
+            max_deliver: number;
+            status: components["schemas"]["ConsumerStatus"] | null;
+        };
+        DeadLetterConsumerPage: {
+            data: components["schemas"]["DeadLetterConsumer"][];
+            page: components["schemas"]["Page"];
+        };
+        DeadLetter: {
+            dead_letter_stream: components["schemas"]["StreamName"];
+            /**
+             * Format: uint64
+             * @description In the dead-letter stream.
+             */
+            seq: string;
+            /**
+             * Format: date-time
+             * @description When it was stored there.
+             */
+            time: string;
+            dead_letter_subject: string;
+            /** @description `max_deliver` or `terminated`. */
+            reason: string;
+            /** @description The client's reason for terminating it. */
+            detail: string | null;
+            /** Format: int64 */
+            deliveries: number;
+            /** @description Where it came from. */
+            stream: string;
+            consumer: string;
+            /** @description Its original subject. */
+            subject: string;
+            /**
+             * Format: uint64
+             * @description Its original sequence.
+             */
+            stream_seq: string;
+            /** @description Without `Penstock-Dead-*`. */
+            headers: {
+                [key: string]: string[];
+            };
+            /**
+             * Format: int64
+             * @description Payload bytes, whole.
+             */
+            size: number;
+            payload: components["schemas"]["Payload"];
+        };
+        DeadLetterPage: {
+            data: components["schemas"]["DeadLetter"][];
+            page: components["schemas"]["Page"];
+        };
+        /** @description Exactly one of `sequences` and `all`. Messages that are no dead letters, or do not match `stream` and `consumer`, are left alone. */
+        DiscardRequest: {
+            dead_letter_stream: components["schemas"]["StreamName"];
+            /** @description Sequences in the dead-letter stream. */
+            sequences?: string[];
+            all?: boolean;
+            /** @description Only those from this stream. */
+            stream?: string;
+            /** @description Only those of this consumer. */
+            consumer?: string;
+            /**
+             * Format: uint64
+             * @description With `all`: the `next_seq` of the call before.
+             */
+            start_seq?: string;
+        };
+        DiscardResult: {
+            /** Format: uint64 */
+            discarded: string;
+            /**
+             * Format: uint64
+             * @description One call looks at 1000 messages. Unless this is null, call again with it as `start_seq`.
+             */
+            next_seq: string | null;
+        };
+        /** @description The mirror to make in the importing account; for a key-value bucket it is a bucket. Needs `streams:write` or `kv:write` there. */
+        MirrorCreate: {
+            /** @description Default: the origin's name. */
+            name?: string;
+            /** @enum {string} */
+            storage?: "file" | "memory";
+            /** Format: int64 */
+            num_replicas?: number;
+            /** Format: int64 */
+            max_bytes?: number;
+            /**
+             * Format: duration-go
+             * @description For a bucket its `ttl`.
+             * @example 72h
+             */
+            max_age?: string;
+        };
+        /** @description Lets one other account mirror or source one stream. */
+        StreamShare: {
+            /** @example sshr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            id: string;
+            /**
+             * @description The owner.
+             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            account_id: string;
+            stream: components["schemas"]["StreamName"];
+            /**
+             * @description Null when it belongs to another organisation.
+             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            target_account_id: string | null;
+            /** @description A public account nkey (A…). */
+            target_public_key: string;
+            /** @enum {string} */
+            state: "offered" | "accepted" | "declined" | "expired";
+            /** @description For `mirror.external` or `sources[].external` in the importing account. The same for every share of this stream to this target. */
+            external: components["schemas"]["ExternalStream"];
+            /**
+             * Format: duration-go
+             * @example 72h
+             */
+            expires_in: string | null;
+            /** Format: date-time */
+            expires_at: string | null;
+            /** Format: date-time */
+            decided_at: string | null;
+            /** Format: date-time */
+            created_at: string;
+            /** Format: date-time */
+            updated_at: string;
+            etag: components["schemas"]["ETag"];
+        };
+        StreamSharePage: {
+            data: components["schemas"]["StreamShare"][];
+            page: components["schemas"]["Page"];
+        };
+        /** @description Exactly one of `target_account_id` and `target_public_key`. */
+        StreamShareCreate: {
+            /** @description With `limits` retention. A key-value bucket is `KV_<name>`. */
+            stream: components["schemas"]["StreamName"];
+            /**
+             * @description An account of the same organisation.
+             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            target_account_id?: string;
+            /** @description An account of any organisation. */
+            target_public_key?: string;
+            /** @description Accepts in the target's name; only within the organisation, default true there. */
+            auto_accept?: boolean;
+            /**
+             * Format: duration-go
+             * @description Life of the activation; without it, no end. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            expires_in?: string;
+            /** @description Only for a share that is accepted at once. */
+            mirror?: components["schemas"]["MirrorCreate"];
+        };
+        /** @description A stream share as its target sees it. */
+        StreamOffer: {
+            /** @example sshr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            id: string;
+            /**
+             * @description The own account it is offered to.
+             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            account_id: string;
+            /**
+             * @description Null when it belongs to another organisation.
+             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            exporter_account_id: string | null;
+            /** @description A public account nkey (A…). */
+            exporter_public_key: string;
+            /** @description The owner's organisation and account as they were called when it made the offer. Anybody can choose any name; only the key proves who offers. */
+            exporter_name: string;
+            stream: components["schemas"]["StreamName"];
+            /** @enum {string} */
+            state: "offered" | "accepted" | "declined" | "expired";
+            /** @description For `mirror.external` or `sources[].external` in the importing account. The same for every share of this stream to this target. */
+            external: components["schemas"]["ExternalStream"];
+            /** Format: date-time */
+            expires_at: string | null;
+            /** Format: date-time */
+            created_at: string;
+            /** Format: date-time */
+            updated_at: string;
+            etag: components["schemas"]["ETag"];
+        };
+        StreamOfferPage: {
+            data: components["schemas"]["StreamOffer"][];
+            page: components["schemas"]["Page"];
+        };
+        StreamOfferAccept: {
+            mirror?: components["schemas"]["MirrorCreate"];
+        };
     };
     responses: {
         /** @description Problem */
@@ -6432,6 +7333,10 @@ export interface components {
         Budget: string;
         Credit: string;
         LimitN: components["schemas"]["LimitName"];
+        /** @description Adds `status` to each row. It is null where the broker does not answer within 3 s. */
+        IncludeStatus: boolean;
+        Subject: string;
+        StreamShare: string;
     };
     requestBodies: never;
     headers: never;
@@ -7761,6 +8666,8 @@ export interface operations {
                 allow_stale?: components["parameters"]["AllowStale"];
                 /** @description False leaves out the streams that keep key-value and object buckets (`KV_…`, `OBJ_…`). */
                 include_buckets?: boolean;
+                /** @description Adds `status` to each row. It is null where the broker does not answer within 3 s. */
+                include_status?: components["parameters"]["IncludeStatus"];
             };
             header?: never;
             path: {
@@ -7834,7 +8741,10 @@ export interface operations {
     };
     getStream: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Adds `status` to each row. It is null where the broker does not answer within 3 s. */
+                include_status?: components["parameters"]["IncludeStatus"];
+            };
             header?: never;
             path: {
                 account: components["parameters"]["Account"];
@@ -8112,6 +9022,8 @@ export interface operations {
             query?: {
                 "page[size]"?: components["parameters"]["PageSize"];
                 "page[after]"?: components["parameters"]["PageAfter"];
+                /** @description Adds `status` to each row. It is null where the broker does not answer within 3 s. */
+                include_status?: components["parameters"]["IncludeStatus"];
             };
             header?: never;
             path: {
@@ -8185,7 +9097,10 @@ export interface operations {
     };
     getConsumer: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Adds `status` to each row. It is null where the broker does not answer within 3 s. */
+                include_status?: components["parameters"]["IncludeStatus"];
+            };
             header?: never;
             path: {
                 account: components["parameters"]["Account"];
@@ -10473,6 +11388,8 @@ export interface operations {
                 "page[after]"?: components["parameters"]["PageAfter"];
                 /** @description Without it the list is 503 `unavailable` while a stream or bucket of the account has no leader. With it such a one is listed with `cluster.leader` null; its counts are not known and given as 0, and without a quorum of the cluster the list may be old. For showing, not for deciding. */
                 allow_stale?: components["parameters"]["AllowStale"];
+                /** @description Adds `status` to each row. It is null where the broker does not answer within 3 s. */
+                include_status?: components["parameters"]["IncludeStatus"];
             };
             header?: never;
             path: {
@@ -10546,7 +11463,10 @@ export interface operations {
     };
     getKvBucket: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Adds `status` to each row. It is null where the broker does not answer within 3 s. */
+                include_status?: components["parameters"]["IncludeStatus"];
+            };
             header?: never;
             path: {
                 account: components["parameters"]["Account"];
@@ -12543,6 +13463,821 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["StaffAuditEventPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getStreamStatus: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StreamStatus"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getKvBucketStatus: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                bucket: components["parameters"]["Bucket"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StreamStatus"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listSchedules: {
+        parameters: {
+            query?: {
+                /** @description Only these subjects; wildcards allowed. */
+                filter?: string;
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SchedulePage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createSchedule: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ScheduleCreate"];
+            };
+        };
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Schedule"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getSchedule: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+                subject: components["parameters"]["Subject"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Schedule"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    cancelSchedule: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+                subject: components["parameters"]["Subject"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listCounters: {
+        parameters: {
+            query?: {
+                /** @description Only these subjects; wildcards allowed. */
+                filter?: string;
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CounterPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    addToCounter: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["CounterAdd"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Counter"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getCounter: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+                subject: components["parameters"]["Subject"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Counter"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getConsumerStatus: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+                consumer: components["parameters"]["ConsumerN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ConsumerStatus"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listPendingMessages: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+                consumer: components["parameters"]["ConsumerN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PendingMessagePage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    setUpDeadLetters: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+                consumer: components["parameters"]["ConsumerN"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["DeadLetterSetup"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DeadLetterSetupResult"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    redriveDeadLetters: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+                consumer: components["parameters"]["ConsumerN"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["RedriveRequest"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Redrive"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    cancelRedrive: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+                consumer: components["parameters"]["ConsumerN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ConsumerStatus"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listDeadLetterConsumers: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DeadLetterConsumerPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listDeadLetters: {
+        parameters: {
+            query?: {
+                /** @description Only those from this stream. */
+                stream?: string;
+                /** @description Only those of this consumer. */
+                consumer?: string;
+                /** @description Only those with this reason. */
+                reason?: "max_deliver" | "terminated";
+                /** @description Looks only in this stream, which may be any. */
+                dead_letter_stream?: string;
+                /** @description Bytes of payload shown of each message. */
+                max_payload?: number;
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DeadLetterPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    discardDeadLetters: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["DiscardRequest"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DiscardResult"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listStreamShares: {
+        parameters: {
+            query?: {
+                /** @description Only those of this stream. */
+                stream?: string;
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StreamSharePage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createStreamShare: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["StreamShareCreate"];
+            };
+        };
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StreamShare"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getStreamShare: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                stream_share: components["parameters"]["StreamShare"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StreamShare"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteStreamShare: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                stream_share: components["parameters"]["StreamShare"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listStreamOffers: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StreamOfferPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getStreamOffer: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream_share: components["parameters"]["StreamShare"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StreamOffer"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    acceptStreamOffer: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream_share: components["parameters"]["StreamShare"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["StreamOfferAccept"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StreamOffer"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    declineStreamOffer: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream_share: components["parameters"]["StreamShare"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StreamOffer"] | components["schemas"]["DryRun"];
                 };
             };
             default: components["responses"]["Problem"];

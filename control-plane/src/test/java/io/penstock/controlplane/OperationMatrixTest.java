@@ -41,6 +41,7 @@ class OperationMatrixTest extends ApiTest {
     private static final Map<String, Set<String>> FOREIGN_IDS = Map.ofEntries(
             Map.entry("createUser", Set.of("signing_key_group_id")),
             Map.entry("createShare", Set.of("target_account_id")),
+            Map.entry("createStreamShare", Set.of("target_account_id")),
             Map.entry("createImport", Set.of("remote_account_id", "share_id")),
             Map.entry("createCredential", Set.of("signing_key_group_id")),
             Map.entry("createInvitation", Set.of("project_id")),
@@ -334,7 +335,18 @@ class OperationMatrixTest extends ApiTest {
     }
 
     private static Map<String, String> seededPlain(Tenant owner) {
-        owner.api().post(owner.accountPath() + "/streams", Map.of("name", "S", "subjects", List.of("s.>")));
+        owner.api()
+                .post(
+                        owner.accountPath() + "/streams",
+                        Map.of(
+                                "name",
+                                "S",
+                                "subjects",
+                                List.of("s.>"),
+                                "allow_msg_schedules",
+                                true,
+                                "allow_msg_counter",
+                                true));
         owner.api().post(owner.accountPath() + "/streams/S/consumers", Map.of("name", "C"));
         bean(TestingBroker.class).publish(owner.account(), "s.first", "first");
         Answer user = owner.api().post(owner.accountPath() + "/users", Map.of("name", "app"));
@@ -382,7 +394,10 @@ class OperationMatrixTest extends ApiTest {
 
     /** With every `{parameter}` filled in: one that nobody seeds fails here. */
     private static String path(Operation operation, Map<String, String> ids) {
-        String out = operation.path().replace("/me/tokens/{token}", "/me/tokens/" + ids.get("personal"));
+        String out = operation
+                .path()
+                .replace("/me/tokens/{token}", "/me/tokens/" + ids.get("personal"))
+                .replace("/counters/{subject}", "/counters/s.counter");
         for (Map.Entry<String, String> id : ids.entrySet()) {
             out = out.replace("{" + id.getKey() + "}", id.getValue());
         }

@@ -285,7 +285,7 @@ class RealStreamsTest extends ApiTest {
                 List.of(
                         Map.of("name", "N", "max_bytes", tooMuch),
                         Map.of("name", "N", "num_replicas", 5),
-                        Map.of("name", "N", "mirror", Map.of("name", "S")),
+                        Map.of("name", "N", "mirror", Map.of("name", "S"), "subjects", List.of("n")),
                         Map.of("name", "N", "subjects", List.of("*.x")),
                         Map.of("name", "N", "max_age", "1s", "duplicate_window", "1m")),
                 tenant.accountPath() + "/kv",

@@ -21,8 +21,7 @@ import io.penstock.controlplane.group.PermissionSet;
 import io.penstock.controlplane.group.TemplateCheck;
 import io.penstock.controlplane.plan.Pool;
 import io.penstock.controlplane.plan.Room;
-import io.penstock.controlplane.sharing.ExportRepository;
-import io.penstock.controlplane.sharing.ImportRepository;
+import io.penstock.controlplane.sharing.AccountSharing;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.web.Etags;
@@ -42,10 +41,7 @@ public class AccountChanges {
     AccountRepository accounts;
 
     @Inject
-    ExportRepository exports;
-
-    @Inject
-    ImportRepository imports;
+    AccountSharing sharing;
 
     @Inject
     AccountViews views;
@@ -204,8 +200,8 @@ public class AccountChanges {
                         before.limits(),
                         next,
                         use,
-                        exports.count("accountId", row.id),
-                        imports.count("accountId", row.id));
+                        sharing.exports(row.id).size(),
+                        sharing.imports(row.id).size());
                 AccountUse.requireReserved(before.limits(), next, use, room);
                 shares.change(scope, room, row, next);
                 made.put("limits", Map.of("from", before.limits(), "to", next));

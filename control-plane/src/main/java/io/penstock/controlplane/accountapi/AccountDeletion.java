@@ -14,8 +14,7 @@ import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.project.ProjectEntity;
 import io.penstock.controlplane.project.ProjectRepository;
-import io.penstock.controlplane.sharing.ExportRepository;
-import io.penstock.controlplane.sharing.ImportRepository;
+import io.penstock.controlplane.sharing.AccountSharing;
 import io.penstock.controlplane.sharing.ShareRepository;
 import io.penstock.controlplane.task.DueTasks;
 import io.penstock.controlplane.tenancy.Permission;
@@ -45,10 +44,7 @@ public class AccountDeletion {
     UserRepository users;
 
     @Inject
-    ExportRepository exports;
-
-    @Inject
-    ImportRepository imports;
+    AccountSharing sharing;
 
     @Inject
     ShareRepository shares;
@@ -102,8 +98,8 @@ public class AccountDeletion {
                 operations.start(scope, row, "account.delete", "close_account", "disconnect_clients");
         Map<String, Object> affected = new LinkedHashMap<>(use);
         affected.put("users", users.count("accountId = ?1 and deletedAt is null", id));
-        affected.put("exports", exports.count("accountId", id));
-        affected.put("imports", imports.count("accountId", id));
+        affected.put("exports", sharing.exports(id).size());
+        affected.put("imports", sharing.imports(id).size());
         affected.put("shares", shares.count("accountId = ?1 and state = 'accepted'", id));
         return new Result(
                 operation,

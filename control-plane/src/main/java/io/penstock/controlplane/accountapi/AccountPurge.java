@@ -28,7 +28,14 @@ public class AccountPurge implements DueHandler {
 
     /** Tables with rows of an account, dependents first, and whether their ids are in the locator. */
     private static final List<String> LOCATED = List.of(
-            "operation", "account_import", "share", "account_export", "issuance", "broker_user", "signing_key_group");
+            "operation",
+            "account_import",
+            "share",
+            "stream_share",
+            "account_export",
+            "issuance",
+            "broker_user",
+            "signing_key_group");
 
     @Inject
     Tenancy tenancy;

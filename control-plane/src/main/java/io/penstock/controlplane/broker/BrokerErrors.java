@@ -21,6 +21,9 @@ final class BrokerErrors {
                     ErrorCode.PAYMENT_REQUIRED,
                     "Streams cannot grow because an invoice is overdue. Pay it under Billing, and the service resumes by itself.");
         }
+        if (code == 10003 && status == 409) {
+            return of(ErrorCode.STATE_CONFLICT, "The broker refused: " + said + ".");
+        }
         return switch (code) {
             case 10058 -> of(ErrorCode.ALREADY_EXISTS, "A stream of this name exists with another configuration.");
             case 10105, 10148 -> of(ErrorCode.ALREADY_EXISTS, "A consumer of this name exists already.");
@@ -30,6 +33,8 @@ final class BrokerErrors {
                 of(
                         ErrorCode.SUBJECT_OVERLAP,
                         "Another stream of this account already keeps these subjects. Remove the overlapping subject.");
+            case 10055 ->
+                of(ErrorCode.IMMUTABLE_FIELD, "A mirror cannot be added or changed. Set it to null to promote it.");
             case 10059, 10014, 10037, 10043 -> ProblemException.notFound();
             case 10057 ->
                 said.contains("no message found") || said.contains("stream store EOF")

@@ -145,6 +145,8 @@ public final class Configs {
         fields.put("priority_groups", TEXTS);
         fields.put("priority_policy", oneOf("none", "overflow", "pinned_client", "prioritized"));
         fields.put("pause_until", TIME);
+        fields.put("dead_letter_subject", TEXT);
+        fields.put("key_token", new Kind.Whole(1));
         fields.put("metadata", new Kind.TextMap());
         return fields;
     }

@@ -192,6 +192,22 @@ public class JetStream {
         return call(accountId, "CONSUMER.INFO." + stream + "." + consumer, null);
     }
 
+    /** What the call returns; empty when the broker has no such stream, consumer or message. */
+    public static <T> Optional<T> ifThere(Supplier<T> call) {
+        try {
+            return Optional.of(call.get());
+        } catch (ProblemException refused) {
+            if (refused.code() == ErrorCode.NOT_FOUND) {
+                return Optional.empty();
+            }
+            throw refused;
+        }
+    }
+
+    public Optional<JsonNode> lastMessage(String accountId, String stream, String subject) {
+        return message(accountId, stream, json.createObjectNode().put("last_by_subj", subject));
+    }
+
     /** A stored message, or empty when there is none. */
     public Optional<JsonNode> message(String accountId, String stream, ObjectNode query) {
         try {

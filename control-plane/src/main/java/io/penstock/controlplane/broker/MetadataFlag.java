@@ -45,13 +45,17 @@ public enum MetadataFlag {
     /** Refuses a request body that names one of the keys. */
     public static void refuseIn(JsonNode body) {
         for (MetadataFlag flag : values()) {
-            if (body.path("metadata").has(flag.key)) {
-                throw ProblemException.invalidField(
-                        ErrorCode.VALIDATION_FAILED,
-                        "metadata",
-                        "reserved",
-                        "the key " + flag.key + " is reserved; set " + flag.apiField + " instead");
-            }
+            refuseKey(body, flag.key, flag.apiField);
+        }
+    }
+
+    static void refuseKey(JsonNode body, String key, String apiField) {
+        if (body.path("metadata").has(key)) {
+            throw ProblemException.invalidField(
+                    ErrorCode.VALIDATION_FAILED,
+                    "metadata",
+                    "reserved",
+                    "the key " + key + " is reserved; set " + apiField + " instead");
         }
     }
 }

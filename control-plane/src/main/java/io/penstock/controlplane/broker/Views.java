@@ -59,7 +59,7 @@ public final class Views {
         out.put("account_id", accountId);
         out.set("stream_name", info.path("stream_name"));
         out.set("name", info.path("name"));
-        ObjectNode shown = Configs.CONSUMER.toApi(config);
+        ObjectNode shown = consumerConfig(config);
         shown.remove("name");
         out.setAll(shown);
         absent(out, "durable_name", NODES.nullNode());
@@ -79,9 +79,18 @@ public final class Views {
                                 Durations.format(info.get("pause_remaining").asLong()))
                         : NODES.nullNode());
         out.put("push_bound", info.path("push_bound").asBoolean());
+        out.putArray("priority_groups_state")
+                .addAll(info.path("priority_groups")
+                        .valueStream()
+                        .map(StatusViews::priorityGroup)
+                        .toList());
         out.set("cluster", cluster(info.get("cluster")));
         out.put("etag", etag(info));
         return out;
+    }
+
+    public static ObjectNode consumerConfig(JsonNode config) {
+        return Configs.CONSUMER.toApi(ConsumerMetadata.asFields(config));
     }
 
     /** Of a stream with our own setting. */

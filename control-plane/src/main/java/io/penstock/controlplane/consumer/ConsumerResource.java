@@ -2,18 +2,18 @@ package io.penstock.controlplane.consumer;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.controlplane.broker.Configs;
 import io.penstock.controlplane.broker.JetStream;
+import io.penstock.controlplane.broker.StatusViews;
+import io.penstock.controlplane.broker.Statuses;
 import io.penstock.controlplane.broker.Views;
 import io.penstock.controlplane.command.DryRuns;
-import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.stream.StreamAccess;
 import io.penstock.controlplane.tenancy.Permission;
+import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Bodies;
 import io.penstock.controlplane.web.Etags;
 import io.penstock.controlplane.web.Idempotency;
 import io.penstock.controlplane.web.Listing;
-import io.penstock.controlplane.web.Names;
 import io.penstock.controlplane.web.Paging;
 import io.penstock.controlplane.web.Requires;
 import io.smallrye.common.annotation.RunOnVirtualThread;
@@ -34,6 +34,7 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 
 /** Consumers of a stream, as the broker has them. */
@@ -41,6 +42,11 @@ import java.util.Map;
 @Produces("application/json")
 @RunOnVirtualThread
 public class ConsumerResource {
+    private static final int MAX_PENDING_PAGE = 100;
+
+    @Inject
+    Statuses statuses;
+
     @Inject
     StreamAccess access;
 
@@ -75,14 +81,21 @@ public class ConsumerResource {
     @GET
     @Requires(Permission.CONSUMERS_READ)
     public Paging.Page<ObjectNode> list(
-            @PathParam("account") String account, @PathParam("stream") String stream, @Context UriInfo uri) {
+            @PathParam("account") String account,
+            @PathParam("stream") String stream,
+            @QueryParam("include_status") boolean includeStatus,
+            @Context UriInfo uri) {
         access.require(account, stream, Permission.CONSUMERS_READ);
-        return Listing.page(
+        Paging.Page<ObjectNode> page = Listing.page(
                 paging,
                 uri,
                 jetStream.consumers(account, stream).stream()
                         .map(info -> Views.consumer(account, info))
                         .toList());
+        if (includeStatus) {
+            addStatus(account, stream, page.data());
+        }
+        return page;
     }
 
     @POST
@@ -113,9 +126,44 @@ public class ConsumerResource {
     public Response get(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
+            @PathParam("consumer") String consumer,
+            @QueryParam("include_status") boolean includeStatus) {
+        ObjectNode shown =
+                Views.consumer(account, consumers.find(account, stream, consumer, Permission.CONSUMERS_READ));
+        if (includeStatus) {
+            addStatus(account, stream, List.of(shown));
+        }
+        return answer(shown);
+    }
+
+    @GET
+    @Requires(Permission.CONSUMERS_READ)
+    @Path("/{consumer}/status")
+    public ObjectNode status(
+            @PathParam("account") String account,
+            @PathParam("stream") String stream,
             @PathParam("consumer") String consumer) {
         access.require(account, stream, Permission.CONSUMERS_READ);
-        return answer(Views.consumer(account, jetStream.consumer(account, stream, checked(consumer))));
+        return statuses.consumer(account, stream, StreamAccess.checked(consumer));
+    }
+
+    @GET
+    @Requires(Permission.CONSUMERS_READ)
+    @Path("/{consumer}/pending")
+    public Paging.Page<ObjectNode> pending(
+            @PathParam("account") String account,
+            @PathParam("stream") String stream,
+            @PathParam("consumer") String consumer,
+            @Context UriInfo uri) {
+        Window window = paging.window(uri, MAX_PENDING_PAGE);
+        access.require(account, stream, Permission.CONSUMERS_READ);
+
+        JsonNode status =
+                statuses.withPending(account, stream, StreamAccess.checked(consumer), window.after(), window.size());
+        return paging.page(
+                window,
+                status.path("pending").valueStream().map(StatusViews::pending).toList(),
+                status.path("next").textValue());
     }
 
     @PATCH
@@ -129,9 +177,8 @@ public class ConsumerResource {
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("dry_run") boolean dryRun,
             byte[] body) {
-        ObjectNode patch = Configs.CONSUMER.toBroker(bodies.object(body));
-        access.require(account, stream, Permission.CONSUMERS_WRITE);
-        JsonNode current = jetStream.consumer(account, stream, checked(consumer));
+        ObjectNode patch = Consumers.fields(bodies.object(body));
+        JsonNode current = consumers.find(account, stream, consumer, Permission.CONSUMERS_WRITE);
         Etags.require(ifMatch, Views.etag(current));
         return dryRun
                 ? Response.ok(consumers.tryUpdate(account, current, patch)).build()
@@ -147,8 +194,7 @@ public class ConsumerResource {
             @PathParam("consumer") String consumer,
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("dry_run") boolean dryRun) {
-        access.require(account, stream, Permission.CONSUMERS_WRITE);
-        JsonNode current = jetStream.consumer(account, stream, checked(consumer));
+        JsonNode current = consumers.find(account, stream, consumer, Permission.CONSUMERS_WRITE);
         Etags.require(ifMatch, Views.etag(current));
         if (dryRun) {
             return Response.ok(consumers.tryDelete(account, current)).build();
@@ -215,8 +261,7 @@ public class ConsumerResource {
 
     private Response act(
             String account, String stream, String consumer, boolean dryRun, byte[] body, Consumers.Action action) {
-        access.require(account, stream, Permission.CONSUMERS_WRITE);
-        JsonNode current = jetStream.consumer(account, stream, checked(consumer));
+        JsonNode current = consumers.find(account, stream, consumer, Permission.CONSUMERS_WRITE);
         if (dryRun) {
             consumers.tryAction(account, current, action);
             return Response.ok(DryRuns.action(
@@ -229,11 +274,9 @@ public class ConsumerResource {
         });
     }
 
-    private static String checked(String name) {
-        if (!Names.isBrokerName(name)) {
-            throw ProblemException.notFound();
-        }
-        return name;
+    private void addStatus(String account, String stream, List<ObjectNode> rows) {
+        Statuses.addTo(
+                rows, row -> statuses.consumer(account, stream, row.path("name").asText()));
     }
 
     private static Response answer(ObjectNode consumer) {

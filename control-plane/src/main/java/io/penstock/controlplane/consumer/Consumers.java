@@ -6,12 +6,15 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.audit.BrokerAudit;
 import io.penstock.controlplane.broker.ConfigCodec;
 import io.penstock.controlplane.broker.Configs;
+import io.penstock.controlplane.broker.ConsumerMetadata;
 import io.penstock.controlplane.broker.JetStream;
 import io.penstock.controlplane.broker.Views;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.stream.Removals;
+import io.penstock.controlplane.stream.StreamAccess;
 import io.penstock.controlplane.stream.StreamKind;
+import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.web.Names;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -42,6 +45,9 @@ public class Consumers {
     JetStream jetStream;
 
     @Inject
+    StreamAccess access;
+
+    @Inject
     BrokerAudit audit;
 
     @Inject
@@ -49,6 +55,18 @@ public class Consumers {
 
     @Inject
     Clock clock;
+
+    /** The broker's info on a consumer of a living stream. */
+    public JsonNode find(String account, String stream, String consumer, Permission permission) {
+        access.require(account, stream, permission);
+        return jetStream.consumer(account, stream, StreamAccess.checked(consumer));
+    }
+
+    /** A body's fields in the broker's units. */
+    static ObjectNode fields(ObjectNode body) {
+        ConsumerMetadata.refuseIn(body);
+        return Configs.CONSUMER.toBroker(body);
+    }
 
     /** Checks the body and fills in what the API promises: explicit acks, from the first message, durable unless it may idle away. */
     static ObjectNode wanted(ObjectNode body) {
@@ -59,7 +77,7 @@ public class Consumers {
                     "known",
                     "a consumer is durable unless inactive_threshold is set");
         }
-        ObjectNode given = ConfigCodec.merge(NODES.objectNode(), Configs.CONSUMER.toBroker(body));
+        ObjectNode given = ConsumerMetadata.asMetadata(ConfigCodec.merge(NODES.objectNode(), fields(body)));
         JsonNode name = given.path("name");
         if (!name.isTextual() || !Names.isBrokerName(name.asText())) {
             throw ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, "name", "pattern", Names.BROKER_RULE);
@@ -78,7 +96,7 @@ public class Consumers {
     /** `earlier` is when a run of the same call began that may have made it. */
     ObjectNode create(String account, String stream, ObjectNode config, Optional<Instant> earlier) {
         requireFree(account, stream, config.path("name").asText(), earlier);
-        JsonNode info = change(account, stream, config, "create", Map.of("config", Configs.CONSUMER.toApi(config)));
+        JsonNode info = change(account, stream, config, "create", Map.of("config", Views.consumerConfig(config)));
         return Views.consumer(account, info);
     }
 
@@ -94,7 +112,7 @@ public class Consumers {
     }
 
     /** The broker heeds `pause_until` in its own call only, so a change of it takes two. */
-    ObjectNode update(String account, JsonNode current, ObjectNode patch) {
+    public ObjectNode update(String account, JsonNode current, ObjectNode patch) {
         String stream = current.path("stream_name").asText();
         String name = current.path("name").asText();
         ObjectNode rest = patch.deepCopy();
@@ -157,7 +175,7 @@ public class Consumers {
         return Views.consumer(account, jetStream.consumer(account, stream, consumer));
     }
 
-    ObjectNode tryUpdate(String account, JsonNode current, ObjectNode patch) {
+    public ObjectNode tryUpdate(String account, JsonNode current, ObjectNode patch) {
         ObjectNode config = check(account, current.path("stream_name").asText(), merged(current, patch), "update");
         if (patch.hasNonNull("pause_until")) {
             config.set("pause_until", patch.get("pause_until"));
@@ -283,7 +301,7 @@ public class Consumers {
                         ErrorCode.IMMUTABLE_FIELD, field, "immutable", "it cannot be changed after creation");
             }
         }
-        ObjectNode out = ConfigCodec.merge(config, patch);
+        ObjectNode out = ConsumerMetadata.asMetadata(ConfigCodec.merge(ConsumerMetadata.asFields(config), patch));
         out.set("name", current.path("name"));
         replaceFilter(out, patch);
         return out;
@@ -314,10 +332,10 @@ public class Consumers {
     }
 
     private static JsonNode changes(JsonNode before, JsonNode after) {
-        return Views.changes(Configs.CONSUMER.toApi(before), Configs.CONSUMER.toApi(after));
+        return Views.changes(Views.consumerConfig(before), Views.consumerConfig(after));
     }
 
-    static String path(String account, String stream, String consumer) {
+    public static String path(String account, String stream, String consumer) {
         return StreamKind.STREAM.path(account, stream) + "/consumers/" + Names.inPath(consumer);
     }
 }

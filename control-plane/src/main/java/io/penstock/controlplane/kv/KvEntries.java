@@ -81,52 +81,50 @@ public class KvEntries {
     }
 
     /** The value now, or the one of a revision that history keeps. */
-    KvResource.KvEntry get(String account, String bucket, String key, Long revision) {
+    KvResource.KvEntry get(StreamAccess.Found bucket, String key, Long revision) {
         Stored stored = revision == null
-                ? last(account, bucket, key).orElseThrow(ProblemException::notFound)
-                : at(account, bucket, key, revision);
+                ? last(bucket, key).orElseThrow(ProblemException::notFound)
+                : at(bucket, key, revision);
         if (stored.marker()) {
             throw ProblemException.notFound();
         }
-        return view(account, bucket, key, stored);
+        return view(bucket, key, stored);
     }
 
-    private Stored at(String account, String bucket, String key, long revision) {
+    private Stored at(StreamAccess.Found bucket, String key, long revision) {
         ObjectNode query = JsonNodeFactory.instance.objectNode().put("seq", revision);
         return jetStream
-                .message(account, StreamKind.KV_BUCKET.stream(bucket), query)
+                .message(bucket.account(), bucket.name(), query)
                 .map(KvEntries::stored)
                 .filter(stored -> stored.subject().equals(subject(bucket, key)))
                 .orElseThrow(ProblemException::notFound);
     }
 
-    private Optional<Stored> last(String account, String bucket, String key) {
-        ObjectNode query = JsonNodeFactory.instance.objectNode().put("last_by_subj", subject(bucket, key));
+    private Optional<Stored> last(StreamAccess.Found bucket, String key) {
         return jetStream
-                .message(account, StreamKind.KV_BUCKET.stream(bucket), query)
+                .lastMessage(bucket.account(), bucket.name(), subject(bucket, key))
                 .map(KvEntries::stored);
     }
 
-    KvResource.KvEntry put(String account, String bucket, String key, Put put) {
+    KvResource.KvEntry put(StreamAccess.Found bucket, String key, Put put) {
         audit.around(
-                account,
+                bucket.account(),
                 "kv_entry.put",
-                path(account, bucket, key),
+                path(bucket, key),
                 Map.of("size", put.value().length),
                 () -> jetStream.publish(
-                        account, subject(bucket, key), condition(account, bucket, key, put), put.value()));
-        return get(account, bucket, key, null);
+                        bucket.account(), subject(bucket, key), condition(bucket, key, put), put.value()));
+        return get(bucket, key, null);
     }
 
     /** Refuses what would not be stored, for a dry run too. */
-    void check(StreamAccess.Found found, String bucket, String key, Put put) {
-        String account = found.account();
+    void check(StreamAccess.Found bucket, String key, Put put) {
         if (put.value().length > LARGEST) {
             throw ProblemException.invalidField(
                     ErrorCode.VALIDATION_FAILED, "value", "size", "at most 512 KiB through this API");
         }
-        requireRoom(found, put);
-        Optional<Stored> last = last(account, bucket, key);
+        requireRoom(bucket, put);
+        Optional<Stored> last = last(bucket, key);
         if (last.isEmpty() && !CLIENT_KEY.matcher(key).matches()) {
             throw ProblemException.invalidField(
                     ErrorCode.VALIDATION_FAILED,
@@ -176,10 +174,10 @@ public class KvEntries {
     }
 
     /** A marker of an earlier value counts as no value, so its revision is what the broker must find. */
-    private Map<String, String> condition(String account, String bucket, String key, Put put) {
+    private Map<String, String> condition(StreamAccess.Found bucket, String key, Put put) {
         boolean fresh = put.createOnly() || (put.expected() != null && put.expected() == 0);
         if (fresh) {
-            long marker = last(account, bucket, key)
+            long marker = last(bucket, key)
                     .filter(Stored::marker)
                     .map(Stored::revision)
                     .orElse(0L);
@@ -189,7 +187,7 @@ public class KvEntries {
     }
 
     /** `expected` may be null. `purge` removes the history as well. */
-    void delete(String account, String bucket, String key, Long expected, boolean purge) {
+    void delete(StreamAccess.Found bucket, String key, Long expected, boolean purge) {
         Map<String, String> headers = new LinkedHashMap<>();
         headers.put("KV-Operation", purge ? "PURGE" : "DEL");
         if (purge) {
@@ -199,23 +197,23 @@ public class KvEntries {
             headers.put(EXPECTED, Long.toString(expected));
         }
         audit.around(
-                account,
+                bucket.account(),
                 purge ? "kv_entry.purged" : "kv_entry.deleted",
-                path(account, bucket, key),
+                path(bucket, key),
                 Map.of(),
-                () -> jetStream.publish(account, subject(bucket, key), headers, new byte[0]));
+                () -> jetStream.publish(bucket.account(), subject(bucket, key), headers, new byte[0]));
     }
 
     /** A page of the keys that have a value. {@code after} and the page's {@code next} are keys, or {@link #BROKER_CURSOR} and a cursor. */
-    StreamSubjects.Page<KvResource.KvKey> keys(String account, String bucket, String filter, String after, int size) {
+    StreamSubjects.Page<KvResource.KvKey> keys(StreamAccess.Found bucket, String filter, String after, int size) {
         String prefix = subject(bucket, "");
         StreamSubjects.Page<KvResource.KvKey> page = subjects.list(
-                new StreamSubjects.Query(account, StreamKind.KV_BUCKET.stream(bucket), prefix + filter),
+                new StreamSubjects.Query(bucket.account(), bucket.name(), prefix + filter),
                 toCursor(prefix, after),
                 size,
                 subject -> {
                     String key = subject.name().substring(prefix.length());
-                    return last(account, bucket, key)
+                    return last(bucket, key)
                             .filter(value -> !value.marker())
                             .map(_ -> new KvResource.KvKey(key, Long.toString(subject.messages())));
                 });
@@ -248,11 +246,11 @@ public class KvEntries {
                 message.path("subject").asText());
     }
 
-    private static KvResource.KvEntry view(String account, String bucket, String key, Stored stored) {
+    private static KvResource.KvEntry view(StreamAccess.Found bucket, String key, Stored stored) {
         String text = utf8(stored.value());
         return new KvResource.KvEntry(
-                account,
-                bucket,
+                bucket.account(),
+                StreamKind.KV_BUCKET.name(bucket.name()),
                 key,
                 Long.toString(stored.revision()),
                 text == null ? "base64" : "utf8",
@@ -278,12 +276,12 @@ public class KvEntries {
         }
     }
 
-    private static String subject(String bucket, String key) {
-        return "$KV." + bucket + "." + key;
+    private static String subject(StreamAccess.Found bucket, String key) {
+        return KvForm.keyPrefix(bucket.info().path("config")) + key;
     }
 
-    private static String path(String account, String bucket, String key) {
-        return "/v1/accounts/" + account + "/kv/" + bucket + "/entries/"
+    private static String path(StreamAccess.Found bucket, String key) {
+        return StreamKind.KV_BUCKET.path(bucket.account(), bucket.name()) + "/entries/"
                 + (CLIENT_KEY.matcher(key).matches() ? key : Names.inPath(key));
     }
 }

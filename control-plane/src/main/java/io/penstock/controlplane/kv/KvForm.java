@@ -13,8 +13,8 @@ import io.penstock.controlplane.stream.Buckets;
 import io.penstock.controlplane.stream.StreamKind;
 
 /** A key-value bucket as a stream, by the conventions that all clients keep. Pure. */
-final class KvForm implements Buckets.Form {
-    static final KvForm KV = new KvForm();
+public final class KvForm implements Buckets.Form {
+    public static final KvForm KV = new KvForm();
 
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
     private static final int MOST_HISTORY = 64;
@@ -44,7 +44,8 @@ final class KvForm implements Buckets.Form {
         BucketFields.toStream(settings, out);
         own(name, settings, out);
         if (settings.hasNonNull("mirror")) {
-            out.put("mirror_direct", true);
+            // The name of an origin in another account may belong to another bucket in this one.
+            out.put("mirror_direct", !settings.get("mirror").hasNonNull("external"));
         } else {
             out.putArray("subjects").add("$KV." + name + ".>");
         }
@@ -56,15 +57,49 @@ final class KvForm implements Buckets.Form {
         ObjectNode out = NODES.objectNode();
         BucketFields.toStream(settings, out);
         String name = kind().name(current.path("name").asText());
-        if (settings.hasNonNull("mirror") && !origin(settings.get("mirror")).equals(current.path("mirror"))) {
+        if (settings.hasNonNull("mirror")
+                && !origin(settings.get("mirror")).path("name").equals(current.at("/mirror/name"))) {
             throw ProblemException.invalidField(
                     ErrorCode.IMMUTABLE_FIELD, "mirror", "immutable", "a mirror can be ended (null), not changed");
         }
         own(name, settings, out);
         if (settings.has("mirror") && settings.get("mirror").isNull() && current.hasNonNull("mirror")) {
+            if (!keyPrefix(current).equals(prefix(name))) {
+                throw ProblemException.of(
+                        ErrorCode.STATE_CONFLICT,
+                        "This mirror stores its keys under its origin's name, so clients would find none after a promotion. Make a bucket that has the origin in sources, and remove that source when it has caught up.");
+            }
             out.putArray("subjects").add("$KV." + name + ".>");
         }
         return out;
+    }
+
+    /** What stands before a key in the subjects that the stream stores. A mirror keeps those of its origin. */
+    static String keyPrefix(JsonNode config) {
+        String origin = config.at("/mirror/name").asText();
+        boolean renames = config.at("/mirror/subject_transforms")
+                .valueStream()
+                .anyMatch(one -> !one.path("dest").asText().isEmpty());
+        String stream = StreamKind.KV_BUCKET.holds(origin) && !renames
+                ? origin
+                : config.path("name").asText();
+        return prefix(StreamKind.KV_BUCKET.name(stream));
+    }
+
+    private static String prefix(String bucket) {
+        return "$KV." + bucket + ".";
+    }
+
+    /** The transform that stores the keys of a filter in the bucket {@code to}. */
+    private static ObjectNode renaming(String filter, String from, String to) {
+        String[] tokens = filter.substring(prefix(from).length()).split("\\.", -1);
+        int wildcards = 0;
+        for (int i = 0; i < tokens.length; i++) {
+            if (tokens[i].equals("*")) {
+                tokens[i] = "{{wildcard(" + ++wildcards + ")}}";
+            }
+        }
+        return NODES.objectNode().put("src", filter).put("dest", prefix(to) + String.join(".", tokens));
     }
 
     private static void own(String name, ObjectNode settings, ObjectNode out) {
@@ -108,19 +143,28 @@ final class KvForm implements Buckets.Form {
         }
         ObjectNode out = given.deepCopy();
         String name = given.path("name").asText();
-        out.put("name", StreamKind.KV_BUCKET.holds(name) ? name : StreamKind.KV_BUCKET.stream(name));
+        String bucket = StreamKind.KV_BUCKET.holds(name) ? StreamKind.KV_BUCKET.name(name) : name;
+        String filter = given.path("filter_subject").asText("");
+        if (!filter.isEmpty() && !filter.startsWith(prefix(bucket))) {
+            throw ProblemException.invalidField(
+                    ErrorCode.VALIDATION_FAILED,
+                    "filter_subject",
+                    "within",
+                    "write it as " + prefix(bucket) + "<keys>");
+        }
+        out.put("name", StreamKind.KV_BUCKET.stream(bucket));
         return out;
     }
 
     /** Keys of the other bucket become keys of this one, unless the body says how. */
     private static ObjectNode source(JsonNode given, String name) {
         ObjectNode out = origin(given);
-        if (!out.hasNonNull("subject_transforms") && !out.hasNonNull("filter_subject")) {
+        if (out.path("subject_transforms").isEmpty()) {
             String from = StreamKind.KV_BUCKET.name(out.path("name").asText());
+            String filter = out.path("filter_subject").asText("");
+            out.remove("filter_subject");
             out.putArray("subject_transforms")
-                    .addObject()
-                    .put("src", "$KV." + from + ".>")
-                    .put("dest", "$KV." + name + ".>");
+                    .add(renaming(filter.isEmpty() ? prefix(from) + ">" : filter, from, name));
         }
         return out;
     }
@@ -132,25 +176,35 @@ final class KvForm implements Buckets.Form {
         out.put("history", Math.max(1, config.path("max_msgs_per_subject").asLong()));
         out.put("max_value_size", config.path("max_msg_size").asLong(-1));
         out.put("limit_marker_ttl", config.path("subject_delete_marker_ttl").asLong());
-        out.set("mirror", config.hasNonNull("mirror") ? bucket(config.get("mirror"), name) : NODES.nullNode());
+        out.set("mirror", config.hasNonNull("mirror") ? named(config.get("mirror")) : NODES.nullNode());
         ArrayNode sources = out.putArray("sources");
         config.path("sources").forEach(source -> sources.add(bucket(source, name)));
         out.set("republish", BucketFields.orNull(config, "republish"));
         return out;
     }
 
-    private static ObjectNode bucket(JsonNode source, String name) {
+    /** With the name of the origin's bucket in the place of its stream's. */
+    private static ObjectNode named(JsonNode source) {
+        String stream = source.path("name").asText();
         ObjectNode out = source.deepCopy();
+        return StreamKind.KV_BUCKET.holds(stream) ? out.put("name", StreamKind.KV_BUCKET.name(stream)) : out;
+    }
+
+    private static ObjectNode bucket(JsonNode source, String name) {
+        ObjectNode out = named(source);
         String stream = source.path("name").asText();
         if (StreamKind.KV_BUCKET.holds(stream)) {
             String from = StreamKind.KV_BUCKET.name(stream);
-            out.put("name", from);
             JsonNode transforms = out.path("subject_transforms");
+            String filter = transforms.at("/0/src").asText();
             boolean own = transforms.size() == 1
-                    && transforms.at("/0/src").asText().equals("$KV." + from + ".>")
-                    && transforms.at("/0/dest").asText().equals("$KV." + name + ".>");
+                    && filter.startsWith(prefix(from))
+                    && transforms.path(0).equals(renaming(filter, from, name));
             if (own) {
                 out.remove("subject_transforms");
+                if (!filter.equals(prefix(from) + ">")) {
+                    out.put("filter_subject", filter);
+                }
             }
         }
         return out;

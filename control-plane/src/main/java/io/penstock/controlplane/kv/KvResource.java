@@ -2,17 +2,18 @@ package io.penstock.controlplane.kv;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.broker.Statuses;
 import io.penstock.controlplane.broker.StreamSubjects;
 import io.penstock.controlplane.command.DryRuns;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.stream.Buckets;
+import io.penstock.controlplane.stream.Publishing;
 import io.penstock.controlplane.stream.StreamAccess;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Bodies;
 import io.penstock.controlplane.web.Etags;
-import io.penstock.controlplane.web.Names;
 import io.penstock.controlplane.web.Paging;
 import io.penstock.controlplane.web.Requires;
 import io.penstock.controlplane.web.SubjectPatterns;
@@ -35,8 +36,7 @@ import jakarta.ws.rs.QueryParam;
 import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 
 /** Key-value buckets and their entries. */
@@ -51,6 +51,9 @@ public class KvResource {
 
     @Inject
     KvEntries entries;
+
+    @Inject
+    Statuses statuses;
 
     @Inject
     Paging paging;
@@ -89,8 +92,15 @@ public class KvResource {
     @GET
     @Requires(Permission.KV_READ)
     public Paging.Page<ObjectNode> list(
-            @PathParam("account") String account, @QueryParam("allow_stale") boolean allowStale, @Context UriInfo uri) {
-        return buckets.list(account, KvForm.KV, Permission.KV_READ, allowStale, uri);
+            @PathParam("account") String account,
+            @QueryParam("allow_stale") boolean allowStale,
+            @QueryParam("include_status") boolean includeStatus,
+            @Context UriInfo uri) {
+        Paging.Page<ObjectNode> page = buckets.list(account, KvForm.KV, Permission.KV_READ, allowStale, uri);
+        if (includeStatus) {
+            addStatus(account, page.data());
+        }
+        return page;
     }
 
     @POST
@@ -107,8 +117,24 @@ public class KvResource {
     @GET
     @Requires(Permission.KV_READ)
     @Path("/{bucket}")
-    public Response get(@PathParam("account") String account, @PathParam("bucket") String bucket) {
-        return buckets.get(account, bucket, KvForm.KV, Permission.KV_READ);
+    public Response get(
+            @PathParam("account") String account,
+            @PathParam("bucket") String bucket,
+            @QueryParam("include_status") boolean includeStatus) {
+        ObjectNode shown = buckets.show(account, bucket, KvForm.KV, Permission.KV_READ);
+        if (includeStatus) {
+            addStatus(account, List.of(shown));
+        }
+        return Buckets.answer(shown);
+    }
+
+    @GET
+    @Requires(Permission.KV_READ)
+    @Path("/{bucket}/status")
+    public ObjectNode status(@PathParam("account") String account, @PathParam("bucket") String bucket) {
+        return statuses.stream(
+                account,
+                buckets.find(account, bucket, KvForm.KV, Permission.KV_READ).name());
     }
 
     @PATCH
@@ -161,8 +187,8 @@ public class KvResource {
         if (!SubjectPatterns.isPattern(wanted)) {
             throw ProblemException.invalidQuery("filter", "keys with wildcards, such as orders.>");
         }
-        buckets.find(account, bucket, KvForm.KV, Permission.KV_READ);
-        StreamSubjects.Page<KvKey> page = entries.keys(account, bucket, wanted, window.after(), window.size());
+        StreamAccess.Found found = buckets.find(account, bucket, KvForm.KV, Permission.KV_READ);
+        StreamSubjects.Page<KvKey> page = entries.keys(found, wanted, window.after(), window.size());
         return paging.page(window, page.rows(), page.next());
     }
 
@@ -178,8 +204,8 @@ public class KvResource {
             throw ProblemException.invalidQuery("revision", "a revision as a string of digits");
         }
         String checked = KvEntries.checked(key);
-        buckets.find(account, bucket, KvForm.KV, Permission.MESSAGES_READ);
-        return Etags.answer(entries.get(account, bucket, checked, revision == null ? null : Long.valueOf(revision)));
+        StreamAccess.Found found = buckets.find(account, bucket, KvForm.KV, Permission.MESSAGES_READ);
+        return Etags.answer(entries.get(found, checked, revision == null ? null : Long.valueOf(revision)));
     }
 
     @PUT
@@ -196,14 +222,17 @@ public class KvResource {
         KvEntryPut form = bodies.read(body, KvEntryPut.class);
         String checked = KvEntries.checked(key);
         Long expected = form.expectedRevision() == null ? revision(ifMatch) : Long.valueOf(form.expectedRevision());
-        KvEntries.Put put = new KvEntries.Put(value(form), form.createOnly() != null && form.createOnly(), expected);
+        KvEntries.Put put = new KvEntries.Put(
+                Publishing.payload("value", form.value(), form.encoding()),
+                form.createOnly() != null && form.createOnly(),
+                expected);
         StreamAccess.Found found = buckets.find(account, bucket, KvForm.KV, Permission.MESSAGES_WRITE);
         refuseMirror(found);
-        entries.check(found, bucket, checked, put);
+        entries.check(found, checked, put);
         if (dryRun) {
             return Response.ok(DryRuns.action(Map.of("entries", 1L))).build();
         }
-        return Etags.answer(entries.put(account, bucket, checked, put));
+        return Etags.answer(entries.put(found, checked, put));
     }
 
     @DELETE
@@ -217,13 +246,14 @@ public class KvResource {
             @QueryParam("dry_run") boolean dryRun,
             @QueryParam("purge") boolean purge) {
         String checked = KvEntries.checked(key);
-        refuseMirror(buckets.find(account, bucket, KvForm.KV, Permission.MESSAGES_WRITE));
-        KvEntry there = entries.get(account, bucket, checked, null);
+        StreamAccess.Found found = buckets.find(account, bucket, KvForm.KV, Permission.MESSAGES_WRITE);
+        refuseMirror(found);
+        KvEntry there = entries.get(found, checked, null);
         Etags.check(ifMatch, there.etag());
         if (dryRun) {
             return Response.ok(DryRuns.action(Map.of("entries", 1L))).build();
         }
-        entries.delete(account, bucket, checked, revision(ifMatch), purge);
+        entries.delete(found, checked, revision(ifMatch), purge);
         return Response.noContent().build();
     }
 
@@ -233,22 +263,9 @@ public class KvResource {
         }
     }
 
-    private static byte[] value(KvEntryPut form) {
-        if (!"base64".equals(form.encoding())) {
-            if (!Names.isWellFormed(form.value())) {
-                throw ProblemException.invalidField(
-                        ErrorCode.VALIDATION_FAILED,
-                        "value",
-                        "utf8",
-                        "has half of a surrogate pair; send such bytes as base64");
-            }
-            return form.value().getBytes(StandardCharsets.UTF_8);
-        }
-        try {
-            return Base64.getDecoder().decode(form.value());
-        } catch (IllegalArgumentException malformed) {
-            throw ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, "value", "base64", "is no base64");
-        }
+    private void addStatus(String account, List<ObjectNode> rows) {
+        Statuses.addTo(
+                rows, row -> statuses.stream(account, row.path("stream_name").asText()));
     }
 
     /** Of an entity tag such as `"r12"`; null without one. */

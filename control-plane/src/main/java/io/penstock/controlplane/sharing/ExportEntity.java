@@ -4,8 +4,10 @@ import io.penstock.controlplane.tenancy.TenantEntity;
 import jakarta.persistence.Column;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Table;
+import jakarta.persistence.Transient;
 import jakarta.persistence.Version;
 import java.time.Instant;
+import java.util.Map;
 
 /** Something an account offers to others. */
 @Entity
@@ -47,6 +49,10 @@ public class ExportEntity extends TenantEntity {
 
     /** The account's generation that has the last change. */
     public long generation;
+
+    /** Only of a stream share's export: by importer, the Unix second until which activations are void. */
+    @Transient
+    Map<String, Long> revocations = Map.of();
 
     @Version
     public long version;

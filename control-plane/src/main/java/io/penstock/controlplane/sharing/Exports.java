@@ -36,6 +36,9 @@ public class Exports {
     ShareRepository shares;
 
     @Inject
+    AccountSharing sharing;
+
+    @Inject
     AccountTouch accountTouch;
 
     @Inject
@@ -55,8 +58,8 @@ public class Exports {
 
     Outcome<ExportResource.Export> create(Scope scope, String accountId, ExportResource.ExportCreate form) {
         AccountEntity account = accounts.get(scope, accountId);
-        List<ExportEntity> others = exports.ofAccount(accountId);
-        refuseOverLimit("exports", accountViews.limits(account).exports(), others.size());
+        List<ExportEntity> others = sharing.exports(accountId);
+        refuseOverLimit("exports", accountViews.limits(account).exports(), others.size(), 1);
         ExportEntity row = new ExportEntity();
         row.id = ids.next("exp");
         row.orgId = scope.orgId();
@@ -121,7 +124,7 @@ public class Exports {
         // An overlap that an earlier release allowed does not stop changes of other fields.
         SharingRules.check(
                 row,
-                subject.equals(row.subject) ? List.of() : exports.ofAccount(row.accountId),
+                subject.equals(row.subject) ? List.of() : sharing.exports(row.accountId),
                 accountViews.limits(account).wildcardExports());
         row.updatedAt = clock.instant();
         row.generation = accountTouch.touch(scope.orgId(), row.accountId);
@@ -189,10 +192,10 @@ public class Exports {
         row.latencySubject = latency == null ? null : latency.subject();
     }
 
-    static void refuseOverLimit(String what, long limit, int count) {
-        if (limit >= 0 && count >= limit) {
-            throw ProblemException.of(
-                            ErrorCode.BROKER_REJECTED, "The account may have " + limit + " " + what + " and has them.")
+    static void refuseOverLimit(String what, long limit, int count, int added) {
+        if (limit >= 0 && count + added > limit) {
+            String has = added == 1 ? " and has them." : " and has " + count + "; a stream share takes " + added + ".";
+            throw ProblemException.of(ErrorCode.BROKER_REJECTED, "The account may have " + limit + " " + what + has)
                     .param("limit", what)
                     .param("maximum", limit);
         }

@@ -44,6 +44,9 @@ public class Imports {
     ImportRepository imports;
 
     @Inject
+    AccountSharing sharing;
+
+    @Inject
     Offers offers;
 
     @Inject
@@ -63,8 +66,8 @@ public class Imports {
 
     Outcome<ImportResource.Import> create(Scope scope, String accountId, ImportResource.ImportCreate form) {
         AccountEntity account = accounts.get(scope, accountId);
-        List<ImportEntity> others = imports.ofAccount(accountId);
-        Exports.refuseOverLimit("imports", accountViews.limits(account).imports(), others.size());
+        List<ImportEntity> others = sharing.imports(accountId);
+        Exports.refuseOverLimit("imports", accountViews.limits(account).imports(), others.size(), 1);
         ImportEntity row = new ImportEntity();
         row.id = ids.next("imp");
         row.orgId = scope.orgId();
@@ -263,7 +266,7 @@ public class Imports {
         // An overlap that an earlier release allowed does not stop changes of other fields. A new token can bring an
         // import whose share has ended back into the claims, so that is checked.
         boolean same = subject.equals(row.subject) && local.equals(row.local()) && !(byShare && row.shareId == null);
-        SharingRules.check(row, same ? List.of() : imports.ofAccount(row.accountId));
+        SharingRules.check(row, same ? List.of() : sharing.imports(row.accountId));
         refuseCircle(row);
         row.updatedAt = clock.instant();
         imports.flush();

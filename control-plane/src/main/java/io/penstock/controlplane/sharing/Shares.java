@@ -5,11 +5,9 @@ import io.penstock.controlplane.account.AccountRepository;
 import io.penstock.controlplane.accountservice.AccountService;
 import io.penstock.controlplane.audit.Audit;
 import io.penstock.controlplane.command.Outcome;
-import io.penstock.controlplane.org.OrganizationRepository;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Locator;
-import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.web.Durations;
 import io.penstock.controlplane.web.Etags;
@@ -47,7 +45,7 @@ public class Shares {
     Audit audit;
 
     @Inject
-    OrganizationRepository organizations;
+    ShareTargets targets;
 
     @Inject
     Ids ids;
@@ -61,32 +59,24 @@ public class Shares {
     Plan plan(Scope scope, String exportId, ShareResource.ShareCreate form) {
         ExportEntity export = exports.get(scope, exportId);
         AccountEntity exporter = accounts.get(scope, export.accountId);
-        boolean both = (form.targetAccountId() == null) == (form.targetPublicKey() == null);
-        if (both) {
-            throw invalid(
-                    "target_account_id", "exclusive", "give exactly one of target_account_id and target_public_key");
-        }
-        AccountEntity target = target(scope, form);
-        String key = target == null ? form.targetPublicKey() : known(target);
-        if (key.equals(exporter.publicKey)) {
-            throw invalid("target_account_id", "other", "an account cannot share with itself");
-        }
-        boolean accepted = accepted(scope, form, target);
+        ShareTargets.Target target = targets.find(scope, exporter, form);
+        String key = target.publicKey();
+        boolean accepted = target.accepted();
         ShareEntity row = new ShareEntity();
         row.id = ids.next("shr");
         row.orgId = scope.orgId();
         row.accountId = exporter.id;
         row.exportId = exportId;
         row.targetPublicKey = key;
-        row.targetAccountId = target == null ? null : target.id;
+        row.targetAccountId = target.accountId();
         row.state = accepted ? "accepted" : "offered";
         row.createdAt = clock.instant();
         row.decidedAt = accepted ? row.createdAt : null;
         row.importerOrgId = accepted ? scope.orgId() : null;
-        row.importerAccountId = accepted ? target.id : null;
+        row.importerAccountId = accepted ? target.accountId() : null;
         row.expiresAt = expiry(row.createdAt, form.expiresIn());
         row.exporterPublicKey = known(exporter);
-        row.exporterName = organizations.findById(scope.orgId()).name + ", " + exporter.name;
+        row.exporterName = target.exporterName();
         row.subject = export.subject;
         row.type = export.type;
         Exports.describe(row, export);
@@ -94,32 +84,6 @@ public class Shares {
         AccountService.ActivationCommand activation = new AccountService.ActivationCommand(
                 key, export.subject, export.type, shares.lastRevoked(exportId, key) + 1, row.expiresAt);
         return new Plan(exporter.id, activation, row);
-    }
-
-    /** An account of the same organisation, also when it was named by its key; else null. */
-    private AccountEntity target(Scope scope, ShareResource.ShareCreate form) {
-        AccountEntity target = form.targetAccountId() == null
-                ? accounts.find("publicKey", form.targetPublicKey()).firstResult()
-                : accounts.findById(form.targetAccountId());
-        if (form.targetAccountId() != null
-                && (target == null || target.deletedAt != null || !target.orgId.equals(scope.orgId()))) {
-            throw invalid("target_account_id", "exists", "the organisation has no such account");
-        }
-        return target;
-    }
-
-    private static boolean accepted(Scope scope, ShareResource.ShareCreate form, AccountEntity target) {
-        if (target == null) {
-            if (Boolean.TRUE.equals(form.autoAccept())) {
-                throw invalid("auto_accept", "own", "only accounts of the own organisation can be accepted for");
-            }
-            return false;
-        }
-        boolean mayDecide = scope.rights().allows(Permission.SHARING_WRITE, target.projectId);
-        if (Boolean.TRUE.equals(form.autoAccept()) && !mayDecide) {
-            scope.require(Permission.SHARING_WRITE, target.projectId);
-        }
-        return mayDecide && (form.autoAccept() == null || form.autoAccept());
     }
 
     Outcome<ShareResource.Share> write(Scope scope, Plan plan, String token) {
@@ -175,7 +139,7 @@ public class Shares {
                 : outcome;
     }
 
-    private static String known(AccountEntity account) {
+    static String known(AccountEntity account) {
         if (account.publicKey == null) {
             throw ProblemException.of(
                             ErrorCode.UNAVAILABLE,
@@ -185,14 +149,14 @@ public class Shares {
         return account.publicKey;
     }
 
-    private static String life(ShareEntity row) {
-        return row.expiresAt == null
+    static String life(Instant created, Instant expires) {
+        return expires == null
                 ? null
-                : Durations.format(Duration.between(row.createdAt.truncatedTo(ChronoUnit.SECONDS), row.expiresAt)
+                : Durations.format(Duration.between(created.truncatedTo(ChronoUnit.SECONDS), expires)
                         .toNanos());
     }
 
-    private static Instant expiry(Instant created, String text) {
+    static Instant expiry(Instant created, String text) {
         if (text == null) {
             return null;
         }
@@ -207,7 +171,7 @@ public class Shares {
         throw invalid("expires_in", "range", "1m at least");
     }
 
-    private static ProblemException invalid(String field, String rule, String reason) {
+    static ProblemException invalid(String field, String rule, String reason) {
         return ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, field, rule, reason);
     }
 
@@ -219,7 +183,7 @@ public class Shares {
                 row.targetAccountId,
                 row.targetPublicKey,
                 row.state,
-                life(row),
+                life(row.createdAt, row.expiresAt),
                 row.expiresAt,
                 row.decidedAt,
                 row.createdAt,

@@ -14,10 +14,7 @@ import java.util.Objects;
 @ApplicationScoped
 public class SharingClaims {
     @Inject
-    ExportRepository exports;
-
-    @Inject
-    ImportRepository imports;
+    AccountSharing sharing;
 
     @Inject
     ShareRepository shares;
@@ -27,7 +24,7 @@ public class SharingClaims {
 
     public ArrayNode exports(String accountId) {
         ArrayNode out = json.createArrayNode();
-        for (ExportEntity row : exports.ofAccount(accountId)) {
+        for (ExportEntity row : sharing.exports(accountId)) {
             ObjectNode export = out.addObject();
             export.put("name", row.name);
             export.put("subject", row.subject);
@@ -42,6 +39,7 @@ public class SharingClaims {
                 export.putObject("latency").put("sampling", row.latencySampling).put("results", row.latencySubject);
             }
             ObjectNode revoked = export.putObject("revocations");
+            row.revocations.forEach(revoked::put);
             for (ShareEntity share : shares.ofExport(row.id)) {
                 if (share.revokedSecond != null) {
                     revoked.put(
@@ -57,7 +55,7 @@ public class SharingClaims {
 
     /** Imports whose share is not accepted, taken back or gone are left out. */
     public ArrayNode imports(String accountId) {
-        List<ImportEntity> rows = imports.ofAccount(accountId);
+        List<ImportEntity> rows = sharing.imports(accountId);
         Map<String, ShareEntity> used = shares.byId(
                 rows.stream().map(row -> row.shareId).filter(Objects::nonNull).toList());
         ArrayNode out = json.createArrayNode();

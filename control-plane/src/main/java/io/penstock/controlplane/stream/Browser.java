@@ -25,12 +25,12 @@ public class Browser {
     JetStream jetStream;
 
     /** What to read. `subject` may have wildcards. */
-    record Query(String account, String stream, String subject, int preview) {}
+    public record Query(String account, String stream, String subject, int preview) {}
 
     /** A page and the position after it, or null at the end. */
-    record Result(List<Messages.Message> messages, String next) {}
+    public record Result(List<Messages.Message> messages, String next) {}
 
-    Result forward(Query query, long from, int size) {
+    public Result forward(Query query, long from, int size) {
         JsonNode state = state(query);
         long last = state.path("last_seq").asLong();
         List<Messages.Message> out = new ArrayList<>();
@@ -47,7 +47,7 @@ public class Browser {
     }
 
     /** The newest `size` messages before `before`; 0 starts at the end. */
-    Result backward(Query query, long before, int size) {
+    public Result backward(Query query, long before, int size) {
         JsonNode state = state(query);
         long first = Math.max(1, state.path("first_seq").asLong());
         long high = before == 0 ? state.path("last_seq").asLong() : before - 1;

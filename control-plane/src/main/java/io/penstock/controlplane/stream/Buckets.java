@@ -108,7 +108,11 @@ public class Buckets {
     }
 
     public Response get(String account, String bucket, Form form, Permission permission) {
-        return answer(view(form, find(account, bucket, form, permission)));
+        return answer(show(account, bucket, form, permission));
+    }
+
+    public ObjectNode show(String account, String bucket, Form form, Permission permission) {
+        return view(form, find(account, bucket, form, permission));
     }
 
     public Response update(
@@ -220,7 +224,7 @@ public class Buckets {
         return new DryRun(true, Views.changes(before, after), Map.of(), List.of(), null);
     }
 
-    private static Response answer(ObjectNode shown) {
+    public static Response answer(ObjectNode shown) {
         return Response.ok(shown).header("ETag", shown.path("etag").asText()).build();
     }
 }

@@ -31,8 +31,6 @@ import java.util.Map;
 public class MessageResource {
     /** Most messages of a page. */
     private static final int MAX_PAGE = 100;
-    /** Payload bytes shown of each message without `max_payload`. */
-    private static final int PREVIEW = 16_384;
 
     @Inject
     StreamAccess access;
@@ -61,7 +59,7 @@ public class MessageResource {
             @Context UriInfo uri) {
         Window window = paging.window(uri, MAX_PAGE);
         long start = startSeq == null ? 0 : number("start_seq", startSeq, 0, Long.MAX_VALUE);
-        int preview = maxPayload == null ? PREVIEW : (int) number("max_payload", maxPayload, 0, 1 << 20);
+        int preview = preview(maxPayload);
         int newest = last == null ? 0 : (int) number("last", last, 1, MAX_PAGE);
         if (last != null && startSeq != null) {
             throw ProblemException.invalidQuery("last", "give `last` or `start_seq`, not both");
@@ -117,6 +115,11 @@ public class MessageResource {
                 Map.of("erase", erase),
                 () -> jetStream.call(account, "STREAM.MSG.DELETE." + stream, body));
         return Response.noContent().build();
+    }
+
+    /** The query parameter `max_payload`. */
+    public static int preview(String given) {
+        return given == null ? Messages.PREVIEW : (int) number("max_payload", given, 0, 1 << 20);
     }
 
     private static long sequence(String text) {

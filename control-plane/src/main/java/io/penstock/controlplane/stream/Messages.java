@@ -13,17 +13,31 @@ import java.util.List;
 import java.util.Map;
 
 /** Stored messages in the API's form. Pure. */
-final class Messages {
+public final class Messages {
+    /** Payload bytes shown of each message of a list, unless the request says. */
+    public static final int PREVIEW = 16_384;
+
     private Messages() {}
 
     /** A message. `size` is of the whole payload. */
     public record Message(
-            String seq, String time, String subject, Map<String, List<String>> headers, long size, Payload payload) {}
+            String seq, String time, String subject, Map<String, List<String>> headers, long size, Payload payload) {
+        /** The header's first value, or null. */
+        public String header(String name) {
+            return headers.containsKey(name) ? headers.get(name).getFirst() : null;
+        }
+
+        public Map<String, List<String>> headersWithout(String prefix) {
+            Map<String, List<String>> rest = new LinkedHashMap<>(headers);
+            rest.keySet().removeIf(name -> name.startsWith(prefix));
+            return rest;
+        }
+    }
 
     /** The payload as text when it is text, as base64 else. */
     public record Payload(String encoding, String data, boolean truncated) {}
 
-    static Message view(JsonNode message, int preview) {
+    public static Message view(JsonNode message, int preview) {
         byte[] data = bytes(message, "data");
         return new Message(
                 message.path("seq").asText(),
@@ -34,7 +48,7 @@ final class Messages {
                 payload(data, preview));
     }
 
-    static Payload payload(byte[] data, int preview) {
+    public static Payload payload(byte[] data, int preview) {
         boolean truncated = data.length > preview;
         byte[] shown = truncated ? Arrays.copyOf(data, preview) : data;
         String text = text(truncated ? wholeCharacters(shown) : shown);

@@ -14,6 +14,7 @@ import io.penstock.controlplane.project.ProjectRepository;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.web.JsonSettings;
 import io.penstock.controlplane.web.Names;
+import io.penstock.controlplane.web.SubjectPatterns;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.util.Comparator;
@@ -50,6 +51,14 @@ public class StreamAccess {
 
         public String name() {
             return info.at("/config/name").asText();
+        }
+
+        /** Whether the stream stores what is published on this subject. */
+        public boolean takes(String subject) {
+            return SubjectPatterns.isPattern(subject)
+                    && info.at("/config/subjects")
+                            .valueStream()
+                            .anyMatch(own -> SubjectPatterns.isWithin(subject, own.asText()));
         }
 
         String etag() {

@@ -58,7 +58,7 @@ public final class StreamForms {
     }
 
     /** Refuses, for a dry run, what the broker refuses on a sealed stream or one with the flag `deny`. */
-    static void requireAllowed(JsonNode info, String deny) {
+    public static void requireAllowed(JsonNode info, String deny) {
         for (String flag : List.of("sealed", deny)) {
             if (info.path("config").path(flag).asBoolean()) {
                 throw ProblemException.of(

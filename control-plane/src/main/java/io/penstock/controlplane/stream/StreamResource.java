@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.broker.Configs;
 import io.penstock.controlplane.broker.JetStream;
+import io.penstock.controlplane.broker.Statuses;
 import io.penstock.controlplane.broker.StreamSubjects;
 import io.penstock.controlplane.broker.Views;
 import io.penstock.controlplane.command.DryRuns;
@@ -36,6 +37,7 @@ import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -54,6 +56,9 @@ public class StreamResource {
 
     @Inject
     StreamSubjects subjects;
+
+    @Inject
+    Statuses statuses;
 
     @Inject
     Streams streams;
@@ -83,14 +88,19 @@ public class StreamResource {
             @QueryParam("subject") String subject,
             @QueryParam("allow_stale") boolean allowStale,
             @QueryParam("include_buckets") @DefaultValue("true") boolean includeBuckets,
+            @QueryParam("include_status") boolean includeStatus,
             @Context UriInfo uri) {
-        return Listing.page(
+        Paging.Page<ObjectNode> page = Listing.page(
                 paging,
                 uri,
                 access.list(account, subject, StreamKind.STREAM, Permission.STREAMS_READ, allowStale).stream()
                         .filter(found -> includeBuckets || StreamKind.of(found.name()) == StreamKind.STREAM)
                         .map(StreamAccess::view)
                         .toList());
+        if (includeStatus) {
+            addStatus(account, page.data());
+        }
+        return page;
     }
 
     @POST
@@ -126,8 +136,24 @@ public class StreamResource {
     @GET
     @Requires(Permission.STREAMS_READ)
     @Path("/{stream}")
-    public Response get(@PathParam("account") String account, @PathParam("stream") String stream) {
-        return answer(access.show(account, stream));
+    public Response get(
+            @PathParam("account") String account,
+            @PathParam("stream") String stream,
+            @QueryParam("include_status") boolean includeStatus) {
+        StreamAccess.Found found = access.show(account, stream);
+        ObjectNode shown = StreamAccess.view(found);
+        if (includeStatus) {
+            addStatus(account, List.of(shown));
+        }
+        return Response.ok(shown).header("ETag", found.etag()).build();
+    }
+
+    @GET
+    @Requires(Permission.STREAMS_READ)
+    @Path("/{stream}/status")
+    public ObjectNode status(@PathParam("account") String account, @PathParam("stream") String stream) {
+        access.require(account, stream, Permission.STREAMS_READ);
+        return statuses.stream(account, stream);
     }
 
     @PATCH
@@ -251,6 +277,10 @@ public class StreamResource {
                 window.size(),
                 subject -> Optional.of(new SubjectCount(subject.name(), Long.toString(subject.messages()))));
         return paging.page(window, page.rows(), page.next());
+    }
+
+    private void addStatus(String account, List<ObjectNode> rows) {
+        Statuses.addTo(rows, row -> statuses.stream(account, row.path("name").asText()));
     }
 
     private static ObjectNode dryRun(StreamAccess.Found after, JsonNode changes) {

@@ -178,7 +178,7 @@ public class Streams {
         String name = current.name();
         JsonNode info = audit.around(
                 account,
-                kind.noun() + ".updated",
+                kind.noun() + (isPromotion(current.info().path("config"), config) ? ".promoted" : ".updated"),
                 kind.path(account, name),
                 Map.of("changes", changes(current, config), "deletion_protection", protection),
                 () -> same ? current.info() : jetStream.ensure(account, "STREAM.UPDATE." + name, config),
@@ -320,6 +320,14 @@ public class Streams {
                         ErrorCode.IMMUTABLE_FIELD, field, "immutable", "it cannot be changed after creation");
             }
         }
-        return ConfigCodec.merge(config, patch);
+        ObjectNode merged = ConfigCodec.merge(config, patch);
+        if (isPromotion(config, merged) && !patch.has("mirror_direct")) {
+            merged.remove("mirror_direct");
+        }
+        return merged;
+    }
+
+    private static boolean isPromotion(JsonNode before, JsonNode after) {
+        return before.hasNonNull("mirror") && !after.hasNonNull("mirror");
     }
 }

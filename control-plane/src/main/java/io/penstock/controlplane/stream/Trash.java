@@ -23,13 +23,16 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /**
  * Deleted streams until they are purged. The stream stays in the broker under its name, hidden here and closed there: it takes no more
- * messages (its subjects are exchanged for one that nobody publishes on, its sources are cut), it loses none (no age limit), and its
+ * messages (its subjects are exchanged for one that nobody publishes on, its mirror, sources and schedules are suspended), it loses none (no age limit), and its
  * consumers are paused. It is protected, so that no client deletes it for good. A restore gives all of that back.
  */
 @ApplicationScoped
 public class Trash implements DueHandler {
     static final String KIND = "stream.purge";
     private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+    /** The broker neither copies into a stream with this metadata key nor fires its schedules. */
+    private static final String SUSPENDED = "penstock.suspended";
+
     /** Consumers of a deleted stream are paused until long after its purge. */
     private static final Duration PAUSE = Duration.ofDays(3650);
 
@@ -85,6 +88,7 @@ public class Trash implements DueHandler {
 
     static ObjectNode closed(JsonNode config) {
         ObjectNode out = MetadataFlag.DELETION_PROTECTION.set(config, true);
+        out.withObjectProperty("metadata").put(SUSPENDED, "true");
         if (config.path("sealed").asBoolean()) {
             return out;
         }
@@ -92,7 +96,7 @@ public class Trash implements DueHandler {
             out.putArray("subjects")
                     .add("$PENSTOCK.deleted." + config.path("name").asText());
         }
-        out.remove("sources");
+        out.remove("mirror_direct");
         out.remove("republish");
         out.put("max_age", 0);
         return out;
@@ -146,7 +150,8 @@ public class Trash implements DueHandler {
         if (!until.isEmpty()) {
             body.put("pause_until", until);
         }
-        jetStream.call(account, "CONSUMER.PAUSE." + stream + "." + consumer, body);
+        // The consumer of a mirror or of a client may have gone since it was listed.
+        var _ = JetStream.ifThere(() -> jetStream.call(account, "CONSUMER.PAUSE." + stream + "." + consumer, body));
     }
 
     private JsonNode saved(StreamRecord record) {

@@ -9,6 +9,7 @@ import jakarta.inject.Singleton;
 import java.time.Clock;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /** Token buckets per person or API token and kind of call, and per address for calls without a session. Thread-safe. */
@@ -44,6 +45,9 @@ public class RateLimits {
         /** Reads without a session. */
         ANONYMOUS_READ(20, 100);
 
+        private static final Pattern BROWSING =
+                Pattern.compile("/messages|/schedules|/counters|/dead-letter|/subjects$");
+
         private final double perSecond;
         private final double burst;
 
@@ -54,7 +58,7 @@ public class RateLimits {
 
         public static Kind of(String method, String path) {
             if ("GET".equals(method) || "HEAD".equals(method)) {
-                return path.contains("/messages") || path.endsWith("/subjects") ? BROWSE : READ;
+                return BROWSING.matcher(path).find() ? BROWSE : READ;
             }
             boolean secret = path.endsWith("/credentials")
                     || path.endsWith("/tokens")

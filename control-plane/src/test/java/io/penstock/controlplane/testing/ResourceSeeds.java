@@ -24,6 +24,9 @@ public final class ResourceSeeds {
         api.call("PUT", owner.accountPath() + "/kv/B/entries/k", Map.of("value", "v"), Map.of());
         api.post(owner.accountPath() + "/objects", Map.of("name", "B"));
         broker.publish(owner.account(), "$O.B.M.aQ==", "{\"name\":\"i\",\"nuid\":\"x\",\"size\":1,\"chunks\":1}");
+        ids.put("subject", "s.schedule");
+        api.post(owner.accountPath() + "/streams/S/schedules", body("createSchedule", "schedule", ids));
+        api.post(owner.accountPath() + "/streams/S/counters", body("addToCounter", "", ids));
         addSharing(owner, ids);
     }
 
@@ -45,6 +48,13 @@ public final class ResourceSeeds {
                 "/v1/exports/" + ids.get("export") + "/shares",
                 Map.of("target_account_id", owner.account(), "auto_accept", false));
         ids.put("share", share.text("id"));
+        api.post("/v1/accounts/" + exporter + "/streams", Map.of("name", "SHARED"));
+        ids.put(
+                "stream_share",
+                api.post(
+                                "/v1/accounts/" + exporter + "/stream-shares",
+                                Map.of("stream", "SHARED", "target_account_id", owner.account(), "auto_accept", false))
+                        .text("id"));
         api.post(exports, Map.of("name", "open", "subject", "open.>", "type", "stream", "token_required", false));
         Answer imported = api.post(
                 owner.accountPath() + "/imports",
@@ -62,6 +72,11 @@ public final class ResourceSeeds {
             case "putKvEntry" -> Map.of("value", "v");
             case "pauseConsumer" -> Map.of("pause_until", "2036-01-01T00:00:00Z");
             case "unpinConsumer" -> Map.of("group", "g");
+            case "createSchedule" -> Map.of("subject", "s." + name, "pattern", "@hourly", "target", "s.fired");
+            case "addToCounter" -> Map.of("subject", "s.counter", "increment", "1");
+            case "redriveDeadLetters" -> Map.of("all", true);
+            case "discardDeadLetters" -> Map.of("dead_letter_stream", "S", "all", true);
+            case "createStreamShare" -> Map.of("stream", "S", "target_public_key", key("A", name));
             case "createExport" -> Map.of("name", name, "subject", name + ".>", "type", "stream");
             case "createShare" -> Map.of("target_public_key", key("A", name));
             case "createRevocation" -> Map.of("public_key", key("U", name));

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.broker.Broker;
+import io.penstock.controlplane.broker.Broker.Node;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import io.quarkus.arc.Unremovable;
@@ -16,6 +17,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -91,6 +93,10 @@ public class TestingBroker implements Broker {
             stream.messages.put(stream.last, message);
             ack.set("stream", stream.config.path("name"));
             ack.put("seq", stream.last);
+            if (headers.containsKey("Nats-Incr")) {
+                ack.put("val", headers.get("Nats-Incr"));
+                message.put("data", base64("{\"val\":\"1\"}"));
+            }
         }
         return new Reply(Map.of(), ack.toString().getBytes(StandardCharsets.UTF_8));
     }
@@ -170,6 +176,15 @@ public class TestingBroker implements Broker {
                 answer.setAll(info(stream));
             }
             case "STREAM.INFO" -> answer.setAll(info(stream(account, parts[2])));
+            case "STREAM.STATUS" ->
+                answer.setAll(status(
+                        account, stream(account, parts[2]).config.path("name").asText()));
+            case "STREAM.SCHEDULES" -> answer.putArray("schedules");
+            case "CONSUMER.STATUS", "CONSUMER.REDRIVE" -> {
+                consumer(stream(account, parts[2]), parts[3]);
+                answer.putObject("redrive").put("state", "done");
+                answer.setAll(status(account, parts[2] + "." + parts[3]));
+            }
             case "STREAM.SUBJECTS" -> subjects(stream(account, parts[2]), body, answer);
             case "STREAM.DELETE" -> {
                 stream(account, parts[2]);
@@ -206,6 +221,15 @@ public class TestingBroker implements Broker {
         }
     }
 
+    /** Sets the status of a stream, or of `<stream>.<consumer>`. */
+    public synchronized void status(String account, String name, String document) {
+        statuses.put(account + " " + name, parse(document.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private ObjectNode status(String account, String name) {
+        return statuses.getOrDefault(account + " " + name, json.createObjectNode());
+    }
+
     private void subjects(Stream stream, ObjectNode body, ObjectNode answer) {
         NavigableMap<String, Long> counts = new TreeMap<>();
         stream.messages.values().stream()
@@ -224,6 +248,7 @@ public class TestingBroker implements Broker {
     }
 
     private final Set<String> unreachable = new HashSet<>();
+    private final Map<String, ObjectNode> statuses = new HashMap<>();
     private int nodes = 1;
     private int lateAnswers;
 

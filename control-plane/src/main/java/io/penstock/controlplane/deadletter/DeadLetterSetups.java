@@ -1,0 +1,144 @@
+package io.penstock.controlplane.deadletter;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.broker.ConsumerMetadata;
+import io.penstock.controlplane.broker.JetStream;
+import io.penstock.controlplane.consumer.Consumers;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.controlplane.stream.Publishing;
+import io.penstock.controlplane.stream.StreamAccess;
+import io.penstock.controlplane.stream.StreamKind;
+import io.penstock.controlplane.stream.StreamSetup;
+import io.penstock.controlplane.tenancy.Permission;
+import io.penstock.controlplane.web.Names;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.util.Objects;
+import java.util.Optional;
+
+/** Sets dead letters up for a consumer. Each step first looks whether it is done, so a failed run can be repeated. */
+@ApplicationScoped
+class DeadLetterSetups {
+    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
+    private static final String DEFAULT_STREAM = "DEAD_LETTERS";
+    private static final String DEFAULT_PREFIX = "dead.";
+    private static final long DEFAULT_DELIVERIES = 5;
+
+    private final DeadLetterPlaces places;
+    private final Consumers consumers;
+    private final StreamAccess access;
+    private final StreamSetup streams;
+    private final JetStream jetStream;
+
+    DeadLetterSetups(
+            DeadLetterPlaces places,
+            Consumers consumers,
+            StreamAccess access,
+            StreamSetup streams,
+            JetStream jetStream) {
+        this.places = places;
+        this.consumers = consumers;
+        this.access = access;
+        this.streams = streams;
+        this.jetStream = jetStream;
+    }
+
+    private record Target(String stream, boolean created) {}
+
+    DeadLetterActionResource.DeadLetterSetupResult run(
+            String account, JsonNode consumer, DeadLetterActionResource.DeadLetterSetup form, boolean dryRun) {
+        String origin = consumer.path("stream_name").asText();
+        String subject = Optional.ofNullable(form.subject())
+                .or(() -> ConsumerMetadata.deadLetterSubject(consumer))
+                .orElseGet(() ->
+                        DEFAULT_PREFIX + origin + "." + consumer.path("name").asText());
+        Publishing.requireLiteral("subject", subject);
+        ObjectNode patch = NODES.objectNode()
+                .put(ConsumerMetadata.DEAD_LETTER_SUBJECT, subject)
+                .put(
+                        "max_deliver",
+                        form.maxDeliver() == null ? deliveries(consumer.path("config")) : form.maxDeliver());
+        // The broker checks the consumer first, so that a refusal leaves no stream behind.
+        JsonNode planned = consumers.tryUpdate(account, consumer, patch).path("consumer");
+        Target target = target(account, origin, subject, form, dryRun);
+        return new DeadLetterActionResource.DeadLetterSetupResult(
+                subject,
+                target.stream(),
+                target.created(),
+                dryRun ? planned : consumers.update(account, consumer, patch));
+    }
+
+    private static long deliveries(JsonNode config) {
+        long set = config.path("max_deliver").asLong();
+        return set > 0
+                ? set
+                : Math.max(DEFAULT_DELIVERIES, config.path("backoff").size() + 1L);
+    }
+
+    private Target target(
+            String account,
+            String origin,
+            String subject,
+            DeadLetterActionResource.DeadLetterSetup form,
+            boolean dryRun) {
+        String holder = places.holder(account, subject, Permission.CONSUMERS_WRITE)
+                .map(StreamAccess.Found::name)
+                .orElse(null);
+        String name =
+                Objects.requireNonNullElse(form.deadLetterStream(), Objects.requireNonNullElse(holder, DEFAULT_STREAM));
+        if (!Names.isBrokerName(name)) {
+            throw invalid(Names.BROKER_RULE);
+        }
+        if (name.equals(origin)) {
+            throw invalid("a consumer's dead letters cannot go into its own stream; choose another stream and subject");
+        }
+        if (holder != null) {
+            if (!holder.equals(name)) {
+                throw invalid("the subject " + subject + " belongs to the stream " + holder);
+            }
+            return new Target(holder, false);
+        }
+        Optional<StreamAccess.Found> there =
+                JetStream.ifThere(() -> access.find(account, name, Permission.STREAMS_WRITE));
+        if (there.isEmpty()) {
+            streams.create(
+                    account,
+                    StreamKind.STREAM,
+                    config(account, origin, name, subject, form.maxBytes()),
+                    dryRun,
+                    Optional.empty());
+            return new Target(name, true);
+        }
+        if (form.deadLetterStream() == null
+                && !there.get().info().at("/config/metadata").has(DeadLetterPlaces.MARK)) {
+            throw invalid("the stream " + name
+                    + " was made for something else; name it to use it all the same, or name another");
+        }
+        streams.addSubject(account, name, subject, dryRun);
+        return new Target(name, false);
+    }
+
+    /** A stream that drops nothing: when it is full, dead letters wait at their consumer. */
+    private ObjectNode config(String account, String origin, String name, String subject, Long maxBytes) {
+        String all = DEFAULT_PREFIX + ">";
+        boolean takesAll = name.equals(DEFAULT_STREAM)
+                && subject.startsWith(DEFAULT_PREFIX)
+                && jetStream.streamNames(account, all).isEmpty();
+        ObjectNode config = NODES.objectNode()
+                .put("name", name)
+                .put("description", "Dead letters")
+                .put("discard", "new")
+                .put("max_bytes", Objects.requireNonNullElse(maxBytes, -1L));
+        config.putArray("subjects").add(takesAll ? all : subject);
+        config.putObject("metadata").put(DeadLetterPlaces.MARK, "true");
+        int replicas =
+                jetStream.stream(account, origin).at("/config/num_replicas").asInt();
+        return replicas > 1 ? config.put("num_replicas", replicas) : config;
+    }
+
+    private static ProblemException invalid(String reason) {
+        return ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, "dead_letter_stream", "value", reason);
+    }
+}

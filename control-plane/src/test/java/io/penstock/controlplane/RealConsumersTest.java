@@ -1,0 +1,156 @@
+package io.penstock.controlplane;
+
+import static io.penstock.controlplane.testing.RealClient.until;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.nats.client.Message;
+import io.nats.client.Subscription;
+import io.penstock.controlplane.testing.ApiClient;
+import io.penstock.controlplane.testing.ApiClient.Answer;
+import io.penstock.controlplane.testing.RealBrokerProfile;
+import io.penstock.controlplane.testing.RealClient;
+import io.penstock.controlplane.testing.Tenant;
+import io.quarkus.test.junit.QuarkusTest;
+import io.quarkus.test.junit.TestProfile;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Dead letters, stall reasons and priority groups, with a real account-service and a real node. */
+@Tag("e2e")
+@QuarkusTest
+@TestProfile(RealBrokerProfile.class)
+class RealConsumersTest extends ApiTest {
+    private Tenant tenant;
+    private ApiClient api;
+    private String stream;
+    private String worker;
+    private RealClient client;
+
+    @BeforeEach
+    void signUp() throws Exception {
+        tenant = Tenant.signedUp(base, "workers");
+        api = tenant.api();
+        stream = tenant.accountPath() + "/streams/JOBS";
+        worker = stream + "/consumers/worker";
+        client = RealClient.of(tenant);
+        api.post(
+                tenant.accountPath() + "/streams",
+                Map.of("name", "JOBS", "subjects", List.of("jobs.>"), "max_msgs", 3));
+    }
+
+    @AfterEach
+    void disconnect() {
+        client.close();
+    }
+
+    @Test
+    void aPoisonMessageIsFoundRedrivenAndAcknowledged() throws Exception {
+        api.post(stream + "/consumers", Map.of("name", "worker", "key_token", 2));
+        assertThat(api.post(worker + "/actions/set-up-dead-letters", Map.of("max_deliver", 2))
+                        .text("stream_created"))
+                .isEqualTo("true");
+        client.ask("jobs.a", "poison");
+        pull("{}").nak();
+        pull("{}").nak();
+        String letters = tenant.accountPath() + "/dead-letters?stream=JOBS&consumer=worker";
+        JsonNode letter =
+                until(api, letters, "data.0.reason", "max_deliver").body().at("/data/0");
+        assertThat(Stream.of("/payload/data", "/deliveries", "/subject", "/stream_seq")
+                        .map(field -> letter.at(field).asText()))
+                .containsExactly("poison", "2", "jobs.a", "1");
+        assertThat(api.get(tenant.accountPath() + "/dead-letter-consumers").text("data.0.messages"))
+                .isEqualTo("1");
+
+        assertThat(api.post(worker + "/actions/redrive?dry_run=true", Map.of("all", true))
+                        .text("affected.messages"))
+                .isEqualTo("1");
+        assertThat(api.post(
+                                worker + "/actions/redrive",
+                                Map.of("sequences", List.of(letter.path("seq").asText()), "rate", 10))
+                        .text("total"))
+                .isEqualTo("1");
+        Message again = pull("{}");
+        assertThat(again.getData()).asString().isEqualTo("poison");
+        again.ackSync(RealClient.PATIENCE);
+        until(api, worker + "/status", "redrive.state", "done");
+        String dead = tenant.accountPath() + "/streams/DEAD_LETTERS";
+        until(api, dead, "state.messages", "0");
+        assertThat(api.post(worker + "/actions/cancel-redrive", Map.of()).text("redrive.state"))
+                .isEqualTo("done");
+
+        terminate("jobs.b");
+        assertThat(until(api, letters, "data.0.reason", "terminated").text("data.0.detail"))
+                .isEqualTo("bad input");
+        api.delete(dead, "If-Match", "*");
+        terminate("jobs.c");
+        assertThat(until(api, worker + "/status", "stall_reason", "dead_letter_refused")
+                        .text("dead_letters.waiting"))
+                .isEqualTo("1");
+        assertThat(api.post(worker + "/actions/set-up-dead-letters", Map.of()).code())
+                .isEqualTo("deleted_recoverable");
+        api.post(dead + "/actions/restore", Map.of());
+        until(api, dead, "state.messages", "2");
+        assertThat(api.post(
+                                tenant.accountPath() + "/dead-letters/actions/discard",
+                                Map.of("dead_letter_stream", "DEAD_LETTERS", "all", true))
+                        .text("discarded"))
+                .isEqualTo("2");
+    }
+
+    @Test
+    void aStuckConsumerShowsWhyAndWhatItWaitsForAndWhoIsPinned() throws Exception {
+        api.post(
+                stream + "/consumers",
+                Map.of(
+                        "name",
+                        "worker",
+                        "max_ack_pending",
+                        2,
+                        "priority_groups",
+                        List.of("g"),
+                        "priority_policy",
+                        "pinned_client"));
+        for (int i = 0; i < 4; i++) {
+            client.ask("jobs." + i, "x");
+        }
+        assertThat(api.get(stream + "/status").text("discarded")).isEqualTo("1");
+        String pin = pull("{\"group\": \"g\"}").getHeaders().getFirst("Nats-Pin-Id");
+        pull("{\"group\": \"g\", \"id\": \"" + pin + "\"}");
+        Answer listed =
+                until(api, stream + "/consumers?include_status=true", "data.0.status.stall_reason", "ack_window_full");
+        assertThat(listed.text("data.0.priority_groups_state.0.pinned_client_id"))
+                .isEqualTo(pin);
+        Answer first = api.get(worker + "/pending?page[size]=1");
+        assertThat(first.text("data.0.subject")).isEqualTo("jobs.1");
+        assertThat(api.get(worker + "/pending?page[size]=1&page[after]=" + first.text("page.next"))
+                        .text("data.0.subject"))
+                .isEqualTo("jobs.2");
+        assertThat(api.post(worker + "/actions/unpin", Map.of("group", "g"))
+                        .body()
+                        .at("/priority_groups_state/0/pinned_client_id")
+                        .isNull())
+                .isTrue();
+    }
+
+    private void terminate(String subject) throws InterruptedException {
+        client.ask(subject, "x");
+        client.connection().publish(pull("{}").getReplyTo(), "+TERM bad input".getBytes(StandardCharsets.UTF_8));
+    }
+
+    private Message pull(String options) throws InterruptedException {
+        Subscription inbox = client.connection().subscribe(client.connection().createInbox());
+        client.connection()
+                .publish(
+                        "$JS.API.CONSUMER.MSG.NEXT.JOBS.worker",
+                        inbox.getSubject(),
+                        options.getBytes(StandardCharsets.UTF_8));
+        return inbox.nextMessage(RealClient.PATIENCE);
+    }
+}
