@@ -21,7 +21,8 @@ import (
 // All actions.
 func All() []func() action.Action {
 	var out []func() action.Action
-	for _, each := range []*call{rotateCredential(), rotateSigningKey(), purgeStream(), pauseConsumer(), resumeConsumer(), restore()} {
+	for _, each := range []*call{rotateCredential(), rotateSigningKey(), purgeStream(), pauseConsumer(), resumeConsumer(), restore(),
+		redriveDeadLetters(), acceptStreamOffer()} {
 		out = append(out, func() action.Action { return &invocation{call: each} })
 	}
 	return out
@@ -244,6 +245,46 @@ func resumeConsumer() *call {
 			return path, nil, err
 		},
 		report: done("Resumed."),
+	}
+}
+
+func redriveDeadLetters() *call {
+	attrs := consumerAttrs()
+	attrs["rate"] = schema.Int64Attribute{Optional: true, MarkdownDescription: "Messages a second; without it as fast as they are taken."}
+	attrs["subject"] = ruled(false, "Publishes them there instead of giving them to the consumer.", kind.Attr{Name: "subject", Check: check.LiteralSubject})
+	return &call{
+		name:  "redrive_dead_letters",
+		doc:   "Starts a redrive of all dead letters of a consumer. It goes on after the action has ended.",
+		attrs: attrs,
+		request: func(config kind.Values) (string, api.Object, error) {
+			path, err := engine.Expand("/v1/accounts/{account}/streams/{stream}/consumers/{consumer}/actions/redrive", config)
+			if err != nil {
+				return "", nil, err
+			}
+			body, err := fields(config, kind.Attr{Name: "rate", Type: kind.Int}, kind.Attr{Name: "subject"})
+			if err != nil {
+				return "", nil, err
+			}
+			body["all"] = true
+			return path, body, nil
+		},
+		report: func(answer api.Object) string { return "Redriving " + api.Text(answer, "total") + " messages." },
+	}
+}
+
+func acceptStreamOffer() *call {
+	return &call{
+		name: "accept_stream_offer",
+		doc:  "Accepts a stream that an account of another organisation shares. Mirrors and sources with the share's `external` then start.",
+		attrs: map[string]schema.Attribute{
+			"account":      ofAccount(),
+			"stream_share": ruled(true, "Id of the share.", kind.Attr{Name: "stream_share", Check: check.ID("sshr")}),
+		},
+		request: func(config kind.Values) (string, api.Object, error) {
+			path, err := engine.Expand("/v1/accounts/{account}/stream-offers/{stream_share}/actions/accept", config)
+			return path, api.Object{}, err
+		},
+		report: func(answer api.Object) string { return "Accepted " + api.Text(answer, "stream") + "." },
 	}
 }
 

@@ -1,10 +1,27 @@
 package actions
 
 import (
+	"reflect"
 	"testing"
 
+	"github.com/penstock/terraform-provider-penstock/internal/api"
+	"github.com/penstock/terraform-provider-penstock/internal/contract"
 	"github.com/penstock/terraform-provider-penstock/internal/kind"
 )
+
+func TestRedriveAndAcceptCallOperationsOfTheDocument(t *testing.T) {
+	doc, err := contract.Load()
+	if err != nil {
+		t.Fatal(err)
+	}
+	config := kind.Values{"account": "a", "stream": "S", "consumer": "c", "stream_share": "s", "rate": int64(5)}
+	for each, want := range map[*call]api.Object{redriveDeadLetters(): {"all": true, "rate": int64(5)}, acceptStreamOffer(): {}} {
+		path, body, err := each.request(config)
+		if err != nil || !doc.Has("POST", path) || !reflect.DeepEqual(body, want) {
+			t.Errorf("%s: POST %s %v: %v", each.name, path, body, err)
+		}
+	}
+}
 
 func TestAttributesThatExcludeEachOther(t *testing.T) {
 	for _, each := range []struct {

@@ -46,6 +46,76 @@ func publicKey(create func() (nkeys.KeyPair, error)) string {
 	return key
 }
 
+// Copying has a mirror of a stream of another account, a stream with sources, a mirrored bucket and a consumer with every setting for
+// its workers. The mirror "x" gets the given lines.
+func Copying(lines string) string {
+	return `
+resource "penstock_project" "p" {
+  name = "copies-SUFFIX"
+}
+resource "penstock_account" "a" {
+  project = penstock_project.p.id
+  name    = "orders"
+}
+resource "penstock_account" "b" {
+  project = penstock_project.p.id
+  name    = "billing"
+}
+resource "penstock_stream" "origin" {
+  account             = penstock_account.a.id
+  name                = "ORDERS"
+  subjects            = ["orders.>"]
+  allow_msg_schedules = true
+}
+resource "penstock_stream_share" "s" {
+  account        = penstock_account.a.id
+  stream         = penstock_stream.origin.name
+  target_account = penstock_account.b.id
+}
+resource "penstock_stream" "x" {
+  account = penstock_account.b.id
+  name    = "COPY"
+  ` + lines + `
+}
+resource "penstock_stream" "all" {
+  account = penstock_account.a.id
+  name    = "ALL"
+  sources = [
+    { name = penstock_stream.origin.name, opt_start_time = "2026-01-01T01:00:00+01:00", filter_subject = "orders.eu.>" },
+    { name = "LATER", subject_transforms = [{ src = "a.*", dest = "b.{{wildcard(1)}}" }] },
+  ]
+}
+resource "penstock_stream" "counters" {
+  account           = penstock_account.a.id
+  name              = "COUNTERS"
+  allow_msg_counter = true
+}
+resource "penstock_kv_bucket" "copy" {
+  account = penstock_account.a.id
+  name    = "copy"
+  mirror  = { name = "settings" }
+}
+resource "penstock_kv_bucket" "merged" {
+  account = penstock_account.a.id
+  name    = "merged"
+  sources = [{ name = "settings", filter_subject = "$KV.settings.*.eu" }]
+}
+resource "penstock_consumer" "pinned" {
+  account             = penstock_account.a.id
+  stream              = penstock_stream.origin.name
+  name                = "pinned"
+  max_deliver         = 3
+  dead_letter_subject = "dead.pinned"
+  key_token           = 2
+  priority_groups     = ["jobs"]
+  priority_policy     = "pinned_client"
+}
+`
+}
+
+// Mirrored is the line of Copying that makes "x" a mirror.
+const Mirrored = `mirror = { name = penstock_stream_share.s.stream, opt_start_seq = 1, external = penstock_stream_share.s.external }`
+
 // Case is one kind with a first and a second configuration.
 type Case struct {
 	// Name of the kind.
@@ -149,6 +219,7 @@ resource "penstock_consumer" "x" {
   max_deliver = 5
   backoff = ["1m", "2m"]
   filter_subjects = ["S.a", "S.b"]
+  dead_letter_subject = "dead.worker"
 }`},
 	{Name: "kv_bucket", First: `resource "penstock_kv_bucket" "x" {
   account = penstock_account.a.id
@@ -218,6 +289,21 @@ resource "penstock_share" "x" {
   expires_in = "72h"
   export = penstock_export.e.id
   target_account = penstock_account.b.id
+}`},
+	{Name: "stream_share", First: `resource "penstock_account" "b" {
+  project = penstock_project.p.id
+  name = "billing"
+}
+resource "penstock_stream" "s" {
+  account = penstock_account.a.id
+  name = "S"
+}
+resource "penstock_stream_share" "x" {
+  account = penstock_account.a.id
+  stream = penstock_stream.s.name
+  target_account = penstock_account.b.id
+  auto_accept = true
+  expires_in = "72h"
 }`},
 	{Name: "import", First: `resource "penstock_account" "b" {
   project = penstock_project.p.id

@@ -28,14 +28,14 @@ var KvBucket = &engine.Kind{
 	DryRun:       true,
 	Example:      "such as acme/prod/orders/settings",
 	Shape:        tidy,
-	Plan:         underCeiling,
+	Plan:         planKvBucket,
 	Amend:        amendStorage,
 	GuardDestroy: guardBucket("kv", "values"),
 	Attrs: append(bucketAttrs("kv bucket"),
 		kind.Attr{Name: "history", Type: kind.Int, Mode: kind.Follow, Unset: int64(1), Removes: true, Min: 1, Max: 64, Doc: "Values kept of each key; the server's default is 1"},
 		unset(size("max_value_size", "Largest value; -1 is the account's limit"), unlimitedSize),
 		unset(duration("limit_marker_ttl", "Life of the markers that expiry leaves; `0s` for none"), "0s"),
-		refused(kind.Attr{Name: "mirror", Type: kind.Object, Mode: kind.Follow, Doc: "The bucket that this one is a copy of", Attrs: source()}, copyBucket),
+		mirror("The bucket that this one is a copy of", copyBucket),
 		kind.Attr{Name: "sources", Type: kind.Objects, Mode: kind.Follow, Doc: "Buckets whose values it takes over", Attrs: source()},
 		republish(),
 	),
@@ -85,6 +85,11 @@ func bucketAttrs(what string) []kind.Attr {
 		createdAt(),
 		timeouts(),
 	}
+}
+
+func planKvBucket(ctx context.Context, env *engine.Env, step *engine.PlanStep) error {
+	promotes(step)
+	return underCeiling(ctx, env, step)
 }
 
 func guardBucket(segment, counter string) func(context.Context, *engine.Env, kind.Values) error {

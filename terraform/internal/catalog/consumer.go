@@ -66,6 +66,8 @@ var Consumer = &engine.Kind{
 		{Name: "priority_groups", Type: kind.List, Mode: kind.Follow, Doc: "Names of groups of pulling clients; pull only"},
 		oneOf("priority_policy", "How groups share; pull only", "none", "overflow", "pinned_client", "prioritized"),
 		unset(duration("priority_timeout", "How long a pinned client may be silent"), kind.ByServer),
+		{Name: "dead_letter_subject", Type: kind.String, Mode: kind.Follow, Check: check.LiteralSubject, Doc: "Messages that exhaust `max_deliver` or are terminated are stored by the stream that takes this subject. They wait while there is none"},
+		{Name: "key_token", Type: kind.Int, Mode: kind.Follow, Min: 1, Max: 255, Doc: "At most one message for each value of this subject token is in flight, in order; 1 is the first token"},
 		{Name: "pause_until", Type: kind.Time, Mode: kind.Follow, Doc: "Deliver nothing until then. The actions pause and resume are for what no configuration should hold"},
 		metadata(),
 		{Name: "on_immutable_change", Type: kind.String, Mode: kind.Follow, Local: true, Default: "error", OneOf: []string{"error", "recreate", "reset"},
@@ -150,12 +152,25 @@ func validateConsumer(config kind.Values) []engine.Fault {
 		fault("filter_subject", "Set filter_subject or filter_subjects, not both.")
 	}
 	faults = append(faults, validateStart(config)...)
+	faults = append(faults, validateAcks(config)...)
 	backoff, _ := config["backoff"].([]any)
 	if most, ok := config["max_deliver"].(int64); ok && most > 0 && int64(len(backoff)) > most {
 		fault("backoff", fmt.Sprintf("%d times for at most %d deliveries: the last ones would never be used.", len(backoff), most))
 	}
 	if config["flow_control"] == true && config["idle_heartbeat"] == nil {
 		fault("flow_control", "Flow control needs idle_heartbeat.")
+	}
+	return faults
+}
+
+func validateAcks(config kind.Values) []engine.Fault {
+	var faults []engine.Fault
+	policy := textOf(config, "ack_policy")
+	if known(config, "dead_letter_subject") && (policy == "none" || policy == "flow_control") {
+		faults = append(faults, engine.Fault{Attr: "dead_letter_subject", Text: `Only with ack_policy = "explicit" or "all".`})
+	}
+	if known(config, "key_token") && policy != "" && policy != "explicit" {
+		faults = append(faults, engine.Fault{Attr: "key_token", Text: `Only with ack_policy = "explicit".`})
 	}
 	return faults
 }

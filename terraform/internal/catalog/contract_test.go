@@ -68,6 +68,8 @@ func TestEveryFieldThatCanBeSetIsAnAttribute(t *testing.T) {
 	// Names of API fields that an attribute carries under another rule.
 	known := map[string][]string{
 		"kv_entry": {"create_only", "expected_revision", "encoding"}, "credential": {"issue_key", "public_key", "ttl"}, "api_token": {"expires_in"},
+		// A mirror is a resource of its own.
+		"stream_share": {"mirror"},
 	}
 	for _, k := range catalog.All() {
 		for field := range doc.Fields(k.CreateSchema) {

@@ -59,18 +59,51 @@ var Share = &engine.Kind{
 	Example:  "such as acme/prod/orders/order-events/shr_01J…",
 	Shape:    shapeShare,
 	Validate: validateShare,
-	Attrs: append([]kind.Attr{
+	Attrs: append(append([]kind.Attr{
 		id("`shr_…`"),
 		{Name: "export", Field: "export_id", Type: kind.String, Mode: kind.Required, Change: kind.Replaced, Check: check.ID("exp"), Doc: "Id of the export"},
+		{Name: "account", Field: "account_id", Type: kind.String, Mode: kind.Computed, Doc: "Id of the exporting account"},
+		{Name: "state", Type: kind.String, Mode: kind.Computed, Volatile: true, Doc: "`offered`, `accepted`, `declined` or `revoked`"},
+		timeouts(),
+	}, shareTarget()...), stamps()...),
+}
+
+// StreamShare lets one account mirror one stream.
+var StreamShare = &engine.Kind{
+	Name: "stream_share",
+	Doc: "Lets one other account mirror or source a stream, and read nothing else. The exports and imports are made with it. " +
+		"Within the organisation it is accepted at once unless `auto_accept = false`. Destroying it stalls the mirrors, which keep their messages.",
+	Collection:   "/v1/accounts/{account}/stream-shares",
+	Item:         "/v1/stream-shares/{id}",
+	Parent:       Account,
+	ParentAttr:   "account",
+	Identity:     []string{"id"},
+	CreateSchema: "StreamShareCreate", ObjectSchema: "StreamShare",
+	Example:  "such as sshr_01J…",
+	Shape:    shapeShare,
+	Validate: validateShare,
+	Attrs: append(append([]kind.Attr{
+		id("`sshr_…`"),
+		account(kind.Replaced, "share"),
+		{Name: "stream", Type: kind.String, Mode: kind.Required, Change: kind.Replaced, Check: check.StreamName, Doc: "Name of a stream with `limits` retention, or the `stream_name` of a bucket"},
+		{Name: "external", Type: kind.Object, Mode: kind.Computed, Doc: "For `mirror.external` or `sources[*].external` in the target account. The same for every share of this stream to this target", Attrs: []kind.Attr{
+			{Name: "api", Type: kind.String, Mode: kind.Computed, Doc: "Prefix of the requests"},
+			{Name: "deliver", Type: kind.String, Mode: kind.Computed, Doc: "Prefix of the deliveries"},
+		}},
+		{Name: "state", Type: kind.String, Mode: kind.Computed, Volatile: true, Doc: "`offered`, `accepted`, `declined` or `expired`"},
+		timeouts(),
+	}, shareTarget()...), stamps()...),
+}
+
+// shareTarget says who gets a share, and for how long.
+func shareTarget() []kind.Attr {
+	return []kind.Attr{
 		{Name: "target_account", Field: "target_account_id", Type: kind.String, Mode: kind.Follow, Change: kind.Replaced, Check: check.ID("acct"), Doc: "Id of an account of the same organisation; or target_public_key"},
 		{Name: "target_public_key", Type: kind.String, Mode: kind.Follow, Change: kind.Replaced, Check: check.AccountKey, Doc: "Public key (`A…`) of an account of any organisation"},
 		{Name: "auto_accept", Type: kind.Bool, Mode: kind.Follow, CreateOnly: true, Change: kind.Replaced, Doc: "Accept in the target's name; only within the organisation, where the default is true"},
 		{Name: "expires_in", Type: kind.Duration, Mode: kind.Optional, CreateOnly: true, Change: kind.Replaced, Doc: "Life of the leave, from its creation; without it there is no end"},
-		{Name: "account", Field: "account_id", Type: kind.String, Mode: kind.Computed, Doc: "Id of the exporting account"},
-		{Name: "state", Type: kind.String, Mode: kind.Computed, Volatile: true, Doc: "`offered`, `accepted`, `declined` or `revoked`"},
 		{Name: "expires_at", Type: kind.Time, Mode: kind.Computed, Doc: "End of the leave; null without end"},
-		timeouts(),
-	}, stamps()...),
+	}
 }
 
 // Import takes subjects of another account in.

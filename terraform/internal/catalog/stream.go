@@ -68,12 +68,12 @@ func streamAttrs() []kind.Attr {
 		duration("subject_delete_marker_ttl", "Life of the markers that expiry leaves; needs allow_msg_ttl"),
 		boolean("allow_atomic", "Batches that are stored whole or not at all"),
 		boolean("allow_batched", "Fast batches"),
-		refused(boolean("allow_msg_counter", "Messages are counters"), copyStream),
-		boolean("allow_msg_schedules", "Messages may be scheduled"),
+		refused(boolean("allow_msg_counter", "Each subject is a counter, and messages add to it by the header `Nats-Incr`"), copyStream),
+		{Name: "allow_msg_schedules", Type: kind.Bool, Mode: kind.Follow, Change: kind.OneWay, Remedy: oneWay, Doc: "A message with the header `Nats-Schedule` makes the stream store others at given times. Turns `allow_rollup_hdrs` on"},
 		refused(unset(oneOf("persist_mode", "When an acknowledgement is given: after the disk has it, or before", "default", "async"), "default"), copyStream),
 		refused(kind.Attr{Name: "first_seq", Type: kind.Sequence, Mode: kind.Follow, Doc: "Sequence of the first message"}, copyStream),
 		placement(),
-		mirror(),
+		mirror("The stream that this one is a copy of; excludes `subjects` and `sources`", copyStream),
 		{Name: "sources", Type: kind.Objects, Mode: kind.Follow, Doc: "Streams whose messages it takes over", Attrs: source()},
 		{Name: "subject_transform", Type: kind.Object, Mode: kind.Follow, Doc: "Changes subjects as messages come in", Attrs: transform()},
 		republish(),
@@ -109,9 +109,35 @@ func placement() kind.Attr {
 	}}
 }
 
-func mirror() kind.Attr {
-	return kind.Attr{Name: "mirror", Type: kind.Object, Mode: kind.Follow, Change: kind.Refused, Remedy: copyStream,
-		Doc: "The stream that this one is a copy of; excludes `subjects` and `sources`", Attrs: source()}
+func mirror(doc, remedy string) kind.Attr {
+	return kind.Attr{Name: "mirror", Type: kind.Object, Mode: kind.Follow, Change: kind.Refused, Droppable: true,
+		Remedy: "Delete `mirror` to promote it in place. For another origin: " + remedy,
+		Doc:    doc + ". Deleting it promotes the mirror in place", Attrs: source()}
+}
+
+// promotes tells whether the plan ends a mirror, and warns of it.
+func promotes(step *engine.PlanStep) bool {
+	if step.State["mirror"] == nil || step.Plan["mirror"] != nil {
+		return false
+	}
+	step.Warnings = append(step.Warnings, fmt.Sprintf("%v is promoted: it keeps its messages, stops copying its origin, and cannot become a mirror again. "+
+		"What it has not copied by then stays in the origin only.", step.State["name"]))
+	return true
+}
+
+func planPromotion(step *engine.PlanStep) {
+	// An imported mirror has no record of its lines, so subjects of its own stand for the deleted `mirror`.
+	if own, _ := step.Config["subjects"].([]any); len(own) > 0 && step.State["mirror"] != nil && step.Config["mirror"] == nil {
+		step.Plan["mirror"] = nil
+	}
+	if !promotes(step) {
+		return
+	}
+	for _, derived := range []string{"subjects", "duplicate_window", "mirror_direct"} {
+		if step.Config[derived] == nil {
+			open(step, derived)
+		}
+	}
 }
 
 // source fields are the configuration's alone, since they lie in lists.
@@ -122,7 +148,7 @@ func source() []kind.Attr {
 		{Name: "opt_start_time", Type: kind.Time, Mode: kind.Optional, Doc: "Time of the first message to take"},
 		{Name: "filter_subject", Type: kind.String, Mode: kind.Optional, Check: check.Subject, Doc: "Only messages of these subjects"},
 		{Name: "subject_transforms", Type: kind.Objects, Mode: kind.Optional, Doc: "Changes of subjects on the way", Attrs: transform()},
-		{Name: "external", Type: kind.Object, Mode: kind.Optional, Doc: "A stream of another account, through an import", Attrs: []kind.Attr{
+		{Name: "external", Type: kind.Object, Mode: kind.Optional, Doc: "A stream of another account: the `external` of a `penstock_stream_share`", Attrs: []kind.Attr{
 			{Name: "api", Type: kind.String, Mode: kind.Required, Doc: "Prefix of the imported JetStream API"},
 			{Name: "deliver", Type: kind.String, Mode: kind.Optional, Doc: "Prefix of the imported deliver subjects"},
 		}},
@@ -151,6 +177,10 @@ func republish() kind.Attr {
 const defaultWindow = 2 * time.Minute
 
 func planStream(ctx context.Context, env *engine.Env, step *engine.PlanStep) error {
+	planPromotion(step)
+	if changes(step, "allow_msg_schedules") && step.Config["allow_rollup_hdrs"] == nil {
+		open(step, "allow_rollup_hdrs")
+	}
 	// The server derives the default duplicate window from max_age, and refuses one that is longer.
 	if changes(step, "max_age") && step.Config["duplicate_window"] == nil {
 		window, _ := quantity.ParseDuration(textOf(step.State, "duplicate_window"))
@@ -180,6 +210,9 @@ func validateStream(config kind.Values) []engine.Fault {
 		if list, ok := config["sources"].([]any); ok && len(list) > 0 {
 			fault("sources", "A stream is a mirror or has sources, not both.")
 		}
+	}
+	if config["allow_msg_schedules"] == true && config["allow_rollup_hdrs"] == false {
+		fault("allow_rollup_hdrs", "Schedules need it: leave it out, or set it to true.")
 	}
 	if n, ok := config["num_replicas"].(int64); ok && n%2 == 0 {
 		fault("num_replicas", fmt.Sprintf("%d replicas are one too few or one too many: write 1, 3 or 5.", n))

@@ -23,6 +23,8 @@ func (s *Server) defaults(schema string, x *exchange) map[string]any {
 		return map[string]any{"rate_limits": noRates()}
 	case "Budget":
 		return map[string]any{"id": fmt.Sprintf("bud_%032x", len(s.calls)), "currency": "USD", "thresholds": []any{float64(50), float64(80), float64(100)}}
+	case "StreamShare":
+		return map[string]any{"external": map[string]any{"api": "$JS.SHARE.x.API", "deliver": "$JS.SHARE.x.DELIVER"}}
 	case "Export":
 		return map[string]any{"token_required": true}
 	}
@@ -51,7 +53,7 @@ func (s *Server) complete(schema string, body map[string]any) {
 	case "RoleAssignment":
 		body["principal"] = map[string]any{"kind": "service_account", "id": body["principal_id"], "name": "ci"}
 		delete(body, "principal_id")
-	case "Share":
+	case "Share", "StreamShare":
 		body["state"], body["decided_at"] = "accepted", body["created_at"]
 		if body["target_public_key"] == "" {
 			body["target_public_key"] = "AAHZZFBCKGVVZX2Q5AV4QCH7TIFJ24OKOTU4DPRBTG5Y4RM5WXJCYCVF"

@@ -94,6 +94,8 @@ type Attr struct {
 	Change     Change
 	// Remedy completes "… cannot be changed": what to do instead.
 	Remedy string
+	// Droppable marks a Refused attribute that can be removed in place, though not added or changed.
+	Droppable bool
 	// Volatile computed attributes become unknown in a plan that changes something.
 	Volatile bool
 	// Default of Follow attributes that the provider decides: a string, bool, or int64.

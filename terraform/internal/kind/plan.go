@@ -73,7 +73,7 @@ func Objections(attrs []Attr, state, plan Values) []Objection {
 	var out []Objection
 	for _, a := range attrs {
 		from, to := state[a.Name], plan[a.Name]
-		if Same(a, from, to) {
+		if Same(a, from, to) || (a.Droppable && to == nil) {
 			continue
 		}
 		unsure := hasUnknown(to)

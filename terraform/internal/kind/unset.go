@@ -92,7 +92,7 @@ func (r *Removal) takeBack(path string, a Attr, value any) any {
 	if Same(a, value, target) {
 		return value
 	}
-	if a.Change != InPlace && !r.NewObject {
+	if a.Change != InPlace && !a.Droppable && !r.NewObject {
 		r.warn("`%s` is no longer in the configuration, but stays as it is: it cannot be taken back in place. %s", path, a.Remedy)
 		return value
 	}

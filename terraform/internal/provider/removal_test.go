@@ -46,7 +46,7 @@ func TestEveryDeletedLineIsTakenBack(t *testing.T) {
 					value = other
 				}
 				want := "update"
-				if expected[name] != "" {
+				if expected[name] != "" && a.Name != "mirror" {
 					want = "nothing"
 				}
 				if got := planned(t, server, k, a, value, nil); got != "nothing" {
