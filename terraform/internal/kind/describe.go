@@ -46,7 +46,7 @@ func Describe(a Attr) string {
 
 // leftOut says what happens to a Follow attribute that the configuration does not set.
 func leftOut(a Attr) string {
-	if !a.resettable() || a.Change != InPlace {
+	if !a.resettable() || (a.Change != InPlace && !a.Droppable) {
 		return "Left out: follows the server."
 	}
 	const start = "Never set: follows the server. Deleting the line "
