@@ -5,6 +5,7 @@ import io.penstock.jetstream.api.consumer.ConsumerChanges;
 import io.penstock.jetstream.api.consumer.ConsumerRequests;
 import io.penstock.jetstream.api.consumer.LetterService;
 import io.penstock.jetstream.api.consumer.RedriveRequests;
+import io.penstock.jetstream.api.consumer.SharedStreams;
 import io.penstock.jetstream.api.request.Calls;
 import io.penstock.jetstream.api.request.DryRun;
 import io.penstock.jetstream.api.request.Responder;
@@ -46,6 +47,7 @@ public final class JsApi implements ApiHandler {
     private final PurgeRequests purges;
     private final ConsumerRequests consumers;
     private final ConsumerChanges consumerChanges;
+    private final SharedStreams shared;
     private final RedriveRequests redrives = new RedriveRequests();
     private final MessageRequests messages;
     private final DirectGet direct;
@@ -60,6 +62,7 @@ public final class JsApi implements ApiHandler {
         purges = new PurgeRequests(options);
         consumers = new ConsumerRequests(options);
         consumerChanges = new ConsumerChanges(options);
+        shared = new SharedStreams(consumerChanges);
         messages = new MessageRequests(options);
         direct = new DirectGet(options);
         leaders = new LeaderRequests(options);
@@ -187,6 +190,7 @@ public final class JsApi implements ApiHandler {
             case "NAMES" -> consumers.names(call, require(tokens.length == 5, name));
             case "LIST" -> consumers.list(call, require(tokens.length == 5, name));
             case "CREATE", "DURABLE" -> consumerChanges.create(call, tokens);
+            case "SHARED" -> shared.handle(call, tokens);
             case "MSG" -> {
                 if (tokens.length != 7 || !tokens[4].equals("NEXT")) {
                     throw new UnknownRequestException();

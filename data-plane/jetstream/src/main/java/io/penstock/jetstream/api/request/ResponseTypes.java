@@ -45,7 +45,7 @@ public final class ResponseTypes {
                 };
             case "CONSUMER" ->
                 switch (verb) {
-                    case "CREATE", "DURABLE" -> "consumer_create_response";
+                    case "CREATE", "DURABLE", "SHARED" -> "consumer_create_response";
                     case "NAMES", "LIST", "INFO", "DELETE", "PAUSE", "RESET", "UNPIN" ->
                         "consumer_" + verb.toLowerCase(Locale.ROOT) + "_response";
                     case "STATUS" -> CONSUMER_STATUS;

@@ -3,6 +3,7 @@ package io.penstock.jetstream.consumer.delivery;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.consensus.GroupLoop;
 import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.config.ShareSubjects;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
 import io.penstock.jetstream.consumer.context.ProgressWriter;
 import io.penstock.jetstream.state.consumer.ConsumerState;
@@ -165,7 +166,7 @@ final class PushDelivery {
         for (int i = 0; i < 4; i++) {
             token.append(TOKEN_LETTERS.charAt(context.group().random().nextInt(TOKEN_LETTERS.length())));
         }
-        requestSubject = "$JS.FC." + subjectNames + "." + token;
+        requestSubject = ShareSubjects.flowControlPrefix(subject) + subjectNames + "." + token;
         requestCovers = onTheirWay;
         outlet.status(subject, requestSubject, Headers.status("100 FlowControl Request", ""));
     }
@@ -176,7 +177,7 @@ final class PushDelivery {
             return false;
         }
         ConsumerConfig config = progress.live().config();
-        boolean sourcing = config.sourcing() || config.ackPolicy() == AckPolicy.FLOW_CONTROL;
+        boolean sourcing = config.sourcing() || config.direct() || config.ackPolicy() == AckPolicy.FLOW_CONTROL;
         window = Math.min(window * 2, sourcing ? SOURCING_WINDOW_LIMIT : WINDOW_LIMIT);
         onTheirWay = Math.max(0, onTheirWay - requestCovers);
         requestSubject = "";
