@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.jetstream.TestingNode.Message;
 import io.penstock.jetstream.TestingNodes.Inbox;
-import io.penstock.jetstream.TestingNodes.Node;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.protocol.SubjectFilter;
@@ -73,13 +72,12 @@ class ReplicatedSimulationTest {
         private final Random random;
         private final Map<String, Model> models = new TreeMap<>();
         private int values;
-        private boolean dangerous;
-        private String cutOff;
+        private final TestingFaults faults;
 
         Run(int seed) {
             nodes = new TestingNodes(seed);
             random = nodes.cluster.random();
-            nodes.cluster.onPersist((node, what) -> dangerous && allUp() && cutOff == null && random.nextInt(60) == 0);
+            faults = new TestingFaults(nodes);
         }
 
         void play() {
@@ -93,28 +91,15 @@ class ReplicatedSimulationTest {
                 consumer(models.get(name), "c0", "");
             }
             for (int step = 0; step < STEPS; step++) {
-                dangerous = true;
+                faults.dangerous(true);
                 try {
                     step(models.get("S" + random.nextInt(3)));
                 } catch (AssertionError | RuntimeException e) {
                     throw new AssertionError("step " + step + ": " + e.getMessage(), e);
                 }
-                bury();
+                faults.bury();
             }
             end();
-        }
-
-        private boolean allUp() {
-            return nodes.cluster.nodes().stream().allMatch(nodes.cluster::up);
-        }
-
-        /** Follows up on nodes that died at a moment of the dice's choice. */
-        private void bury() {
-            for (String name : nodes.cluster.nodes()) {
-                if (!nodes.cluster.up(name)) {
-                    nodes.died(name, random.nextBoolean());
-                }
-            }
         }
 
         private void step(Model model) {
@@ -124,16 +109,16 @@ class ReplicatedSimulationTest {
                 case 11, 12, 13, 14 -> ack(model);
                 case 15 -> nak(model);
                 case 16 -> nodes.cluster.run(random.nextLong(2 * SECOND));
-                case 17, 18 -> checkpoint();
-                case 19 -> crash();
-                case 20, 21, 26, 27, 28 -> restart();
-                case 22 -> isolate();
+                case 17, 18 -> faults.checkpoint();
+                case 19 -> faults.crash();
+                case 20, 21, 26, 27, 28 -> faults.restart();
+                case 22 -> faults.isolate();
                 case 23 -> nodes.cluster.disturb(TestingNodes.GROUP);
                 case 24 -> remove(model);
-                case 29 -> move(model);
-                case 30 -> compare();
+                case 29 -> faults.move(model.name);
+                case 30 -> faults.compare();
                 case 31, 32, 33 -> batch(model);
-                case 34 -> late();
+                case 34 -> faults.late();
                 case 35 -> nodes.cluster.disturb(TestingNodes.OTHER);
                 default -> {
                     if (!model.retention.equals("workqueue") && model.open.size() < 3) {
@@ -144,72 +129,13 @@ class ReplicatedSimulationTest {
             }
         }
 
-        // --- faults -----------------------------------------------------------------------------------------------
-
-        private String anyNode() {
-            List<String> names = List.copyOf(nodes.nodes.keySet());
-            return names.get(random.nextInt(names.size()));
-        }
-
-        private void checkpoint() {
-            String name = anyNode();
-            nodes.cluster.loop(name).execute(() -> nodes.nodes.get(name).checkpoint());
-            nodes.cluster.run(MILLI);
-        }
-
-        private void crash() {
-            if (allUp() && cutOff == null) {
-                nodes.crash(anyNode(), random.nextBoolean());
-            }
-        }
-
-        private void restart() {
-            for (String name : nodes.cluster.nodes()) {
-                if (!nodes.cluster.up(name) && !nodes.nodes.containsKey(name)) {
-                    nodes.restart(name);
-                }
-            }
-            if (cutOff != null) {
-                nodes.heal();
-                cutOff = null;
-            }
-        }
-
-        private void isolate() {
-            if (allUp() && cutOff == null) {
-                cutOff = anyNode();
-                nodes.isolate(cutOff);
-            }
-        }
-
-        /** One node hears late of where streams are, the others at once. */
-        private void late() {
-            nodes.lateness.clear();
-            nodes.lateness.put(anyNode(), random.nextLong(5 * SECOND));
-        }
-
-        /** The replicas compare: they are equal all the time, so nothing may come of it. */
-        private void compare() {
-            nodes.nodes
-                    .values()
-                    .forEach(node -> node.groups.forEach(
-                            group -> nodes.cluster.loop(node.name).execute(group.engine::compareReplicas)));
-        }
-
-        private void move(Model model) {
-            String[] groups = {TestingNodes.GROUP, TestingNodes.OTHER, "solo:n1", "solo:n3"};
-            String target = groups[random.nextInt(groups.length)];
-            // To where it is means to stay.
-            nodes.move(model.name, target.equals(nodes.group(model.name)) ? "" : target);
-        }
-
         // --- operations -------------------------------------------------------------------------------------------
 
         private void consumer(Model model, String name, String more) {
             // The stream may lie at one node alone, and that one be down.
-            dangerous = false;
-            bury();
-            restart();
+            faults.dangerous(false);
+            faults.bury();
+            faults.restart();
             JsonNode made = nodes.createConsumer(
                     model.name, name, "\"ack_policy\":\"explicit\",\"ack_wait\":3000000000" + more);
             assertThat(made.get("error")).isNull();
@@ -226,11 +152,11 @@ class ReplicatedSimulationTest {
                 Message answer =
                         nodes.request(SECOND, model.name + "." + random.nextInt(3), value, "Nats-Msg-Id", "id" + value);
                 ack = answer == null || answer.payload().isEmpty() ? null : TestingNode.json(answer);
-                bury();
+                faults.bury();
                 if (tries == 20) {
                     // A majority is not there, or cannot be had: it is time to mend.
-                    dangerous = false;
-                    restart();
+                    faults.dangerous(false);
+                    faults.restart();
                 }
                 assertThat(tries)
                         .as(() -> "tries to publish " + value + nodes.describe())
@@ -256,7 +182,7 @@ class ReplicatedSimulationTest {
                 String[] ending = {"Nats-Batch-Id", id, "Nats-Batch-Sequence", "" + i, "Nats-Batch-Commit", "1"};
                 String subject = model.name + "." + random.nextInt(3);
                 answer = nodes.request(300 * MILLI, subject, batch.getLast(), i == count ? ending : headers);
-                bury();
+                faults.bury();
             }
             model.batches.add(batch);
             JsonNode ack = answer == null || answer.payload().isEmpty() ? null : TestingNode.json(answer);
@@ -382,15 +308,8 @@ class ReplicatedSimulationTest {
         // --- the end ----------------------------------------------------------------------------------------------
 
         private void end() {
-            dangerous = false;
-            bury();
-            restart();
-            nodes.lateness.clear();
-            nodes.cluster.runUntil(() -> models.keySet().stream().noneMatch(nodes::moving), 300 * SECOND);
-            nodes.cluster.runUntil(nodes::informed, 60 * SECOND);
-            nodes.cluster.run(3 * SECOND);
-            nodes.settle();
-            equal("after the faults");
+            faults.end(models.keySet());
+            faults.equal("after the faults");
             for (Model model : models.values()) {
                 check(model);
                 for (String consumer : model.open.keySet()) {
@@ -400,14 +319,8 @@ class ReplicatedSimulationTest {
             }
             nodes.cluster.run(SECOND);
             nodes.settle();
-            equal("in the end");
-            compare();
-            nodes.cluster.run(10 * SECOND);
-            nodes.nodes
-                    .values()
-                    .forEach(node -> assertThat(node.hosts.repairCounts().diverged())
-                            .as("replicas found to differ")
-                            .isZero());
+            faults.equal("in the end");
+            faults.assertNoDivergence();
             StreamMachine queue = machine("S2");
             assertThat(queue.store().state().messages())
                     .as("left in the workqueue")
@@ -417,16 +330,6 @@ class ReplicatedSimulationTest {
         private StreamMachine machine(String name) {
             nodes.cluster.runUntil(() -> nodes.stream(name) != null, 30 * SECOND);
             return nodes.stream(name).machine();
-        }
-
-        private void equal(String when) {
-            Map<Long, List<String>> byHash = new HashMap<>();
-            for (Node node : nodes.nodes.values()) {
-                long hash = node.groups.get(0).engine.streams().stateHash()
-                        ^ Long.rotateLeft(node.groups.get(1).engine.streams().stateHash(), 7);
-                byHash.computeIfAbsent(hash, h -> new ArrayList<>()).add(node.name);
-            }
-            assertThat(byHash.values()).as("replicas " + when).hasSize(1);
         }
 
         private void check(Model model) {

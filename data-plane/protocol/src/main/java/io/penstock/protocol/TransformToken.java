@@ -167,7 +167,9 @@ sealed interface TransformToken {
         }
         if (!text.startsWith("{{") || !text.endsWith("}}")) {
             if (!Subjects.isValidLiteral(text)) {
-                throw invalid("invalid transform", text);
+                throw text.isEmpty()
+                        ? new InvalidTransformException("invalid mapping destination: invalid transform")
+                        : invalid("invalid transform", text);
             }
             return new Literal(text);
         }

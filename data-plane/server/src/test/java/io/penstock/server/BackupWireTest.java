@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -146,16 +147,7 @@ class BackupWireTest {
 
     @Test
     void comesFromTheReferenceServerAndGoesToIt() throws Exception {
-        Path reference = TestingNodes.cli().resolveSibling("nats-server");
-        assumeThat(reference).isExecutable();
-        Path home = Files.createDirectories(directory.resolve("reference"));
-        Path file = home.resolve("node.conf");
-        Files.writeString(file, """
-                listen: "127.0.0.1:-1"
-                jetstream { store_dir: "%s" }
-                accounts { A { jetstream: enabled, users: [ { user: a, password: a } ] } }
-                """.formatted(home.resolve("store")));
-        try (TestingNode theirs = TestingNode.start(reference, home, "-c", file.toString())) {
+        try (TestingNode theirs = reference()) {
             int other = theirs.port("nats");
             fill(other);
             JsonNode stream = json(other, "stream", "info", "S", "--json");
@@ -167,6 +159,126 @@ class BackupWireTest {
             cli(other, "stream", "restore", back.toString(), "--no-progress");
             hasAll(port, stream, consumer);
             hasAll(other, stream, consumer);
+        }
+    }
+
+    private TestingNode reference() throws IOException {
+        Path reference = TestingNodes.cli().resolveSibling("nats-server");
+        assumeThat(reference).isExecutable();
+        Path home = Files.createDirectories(directory.resolve("reference"));
+        Path file = home.resolve("node.conf");
+        Files.writeString(file, """
+                listen: "127.0.0.1:-1"
+                jetstream { store_dir: "%s" }
+                accounts { A { jetstream: enabled, users: [ { user: a, password: a } ] } }
+                """.formatted(home.resolve("store")));
+        return TestingNode.start(reference, home, "-c", file.toString());
+    }
+
+    // --- mirrors, sources, counters and schedules ------------------------------------------------------------------
+
+    private static JsonNode api(Client client, String subject, String body) throws IOException {
+        JsonNode answer = JSON.readTree(client.request("$JS.API." + subject, body.replace('\'', '"')));
+        assertThat(answer.has("error")).as(answer.toString()).isFalse();
+        return answer;
+    }
+
+    private static void create(Client client, String name, String more) throws IOException {
+        api(client, "STREAM.CREATE." + name, "{'name':'" + name + "'," + more + "}");
+    }
+
+    private static JsonNode awaitLast(Client client, String name, int sequence) throws IOException {
+        Awaitility.await()
+                .pollInSameThread()
+                .until(() -> api(client, "STREAM.INFO." + name, "")
+                                .at("/state/last_seq")
+                                .asInt()
+                        >= sequence);
+        return api(client, "STREAM.INFO." + name, "").get("state");
+    }
+
+    private Path backup(int from, String name) throws IOException, InterruptedException {
+        Path to = directory.resolve(name + "-" + from);
+        cli(from, "stream", "backup", name, to.toString(), "--no-progress");
+        return to;
+    }
+
+    @Test
+    void aSourceGoesOnWithoutDuplicatesAfterItOrItsOriginIsRestored() throws Exception {
+        try (Client client = node.connect(AS_A)) {
+            create(client, "O", "'subjects':['o']");
+            create(client, "T", "'sources':[{'name':'O'}]");
+            client.request("o", "1");
+            Path olderOrigin = backup(port, "O");
+            client.request("o", "2");
+            awaitLast(client, "T", 2);
+            api(client, "STREAM.PURGE.T", "");
+            Path empty = backup(port, "T");
+            api(client, "STREAM.DELETE.T", "");
+            client.request("o", "3");
+            cli(port, "stream", "restore", empty.toString(), "--no-progress");
+            awaitLast(client, "T", 3);
+            api(client, "STREAM.DELETE.O", "");
+            cli(port, "stream", "restore", olderOrigin.toString(), "--no-progress");
+            client.request("o", "4");
+            awaitLast(client, "T", 4);
+            assertThat(api(client, "STREAM.MSG.GET.T", "{'seq':3}")
+                            .at("/message/data")
+                            .binaryValue())
+                    .asString()
+                    .isEqualTo("3");
+            assertThat(api(client, "STREAM.MSG.GET.T", "{'seq':4}")
+                            .at("/message/data")
+                            .binaryValue())
+                    .asString()
+                    .isEqualTo("4");
+        }
+    }
+
+    @Test
+    void positionsTotalsAndSchedulesComeFromTheReferenceServerAndGoToIt() throws Exception {
+        try (TestingNode theirs = reference();
+                Client there = theirs.connect(AS_A);
+                Client here = node.connect(AS_A)) {
+            int other = theirs.port("nats");
+            create(there, "O", "'subjects':['o'],'allow_msg_counter':true");
+            create(there, "T", "'sources':[{'name':'O'}]");
+            create(there, "M", "'mirror':{'name':'O'}");
+            create(there, "W", "'subjects':['w.*'],'allow_msg_schedules':true");
+            cli(other, "req", "o", "", "-H", "Nats-Incr:5");
+            cli(
+                    other,
+                    "req",
+                    "w.a",
+                    "",
+                    "-H",
+                    "Nats-Schedule:@at 2100-01-01T00:00:00Z",
+                    "-H",
+                    "Nats-Schedule-Target:w.b");
+            awaitLast(there, "T", 1);
+            awaitLast(there, "M", 1);
+            for (String name : List.of("O", "T", "M", "W")) {
+                cli(port, "stream", "restore", backup(other, name).toString(), "--no-progress");
+            }
+            assertThat(cli(port, "req", "o", "", "-H", "Nats-Incr:2", "--raw")).contains("\"val\":\"7\"");
+            for (String name : List.of("T", "M")) {
+                awaitLast(here, name, 2);
+                assertThat(api(here, "STREAM.MSG.GET." + name, "{'seq':2}")
+                                .at("/message/data")
+                                .binaryValue())
+                        .asString()
+                        .contains("7");
+            }
+            assertThat(api(here, "STREAM.SCHEDULES.W", "")
+                            .at("/schedules/0/next")
+                            .asText())
+                    .isEqualTo("2100-01-01T00:00:00Z");
+            for (String name : List.of("M", "W")) {
+                api(there, "STREAM.DELETE." + name, "");
+                cli(other, "stream", "restore", backup(port, name).toString(), "--no-progress");
+            }
+            assertThat(api(there, "STREAM.INFO.M", "").at("/state/messages").asInt())
+                    .isEqualTo(2);
         }
     }
 

@@ -50,6 +50,7 @@ final class Handshake {
 
     private boolean asking;
     private int level;
+    private String deliverToken;
 
     /** Whether the origin is not the one that the position refers to, so that the request asks by time. */
     private boolean probing;
@@ -69,7 +70,13 @@ final class Handshake {
         ask();
     }
 
+    /** A consumer that an earlier request made must not deliver to the same subject. */
     private void ask() {
+        deliverToken = token(stream);
+        send();
+    }
+
+    private void send() {
         long own = ++attempt;
         asking = true;
         waitedTicks = 0;
@@ -86,7 +93,7 @@ final class Handshake {
             }
         }));
         ConsumerRequest.Message request =
-                requests.create(start(), level, probing ? "" : last().identity(), token(stream));
+                requests.create(start(), level, probing ? "" : last().identity(), deliverToken);
         if (!stream.account().send(request.subject(), inbox, request.headers(), request.body())) {
             noResponders();
         }
@@ -109,13 +116,14 @@ final class Handshake {
     }
 
     private ConsumerRequest.Start start() {
-        if (probing && last().time() > 0) {
+        StreamSource config = source.config();
+        boolean anew = position() == 0 && config.optStartSeq() == 0;
+        if ((probing || anew) && last().time() > 0) {
             return new ConsumerRequest.Start(0, GoTime.instant(last().time()).plusNanos(1));
         }
         if (position() > 0 && !probing) {
             return new ConsumerRequest.Start(position() + 1, null);
         }
-        StreamSource config = source.config();
         return new ConsumerRequest.Start(config.optStartSeq(), config.optStartSeq() > 0 ? null : config.optStartTime());
     }
 
@@ -144,7 +152,7 @@ final class Handshake {
         boolean older = Stall.is(error, JsError.REQUIRED_API_LEVEL) || Stall.is(error, JsError.INVALID_JSON);
         if (older && level >= ConsumerRequest.SOURCING_LEVEL) {
             level--;
-            ask();
+            send();
         } else if (Stall.is(error, JsError.CONSUMER_STREAM_IDENTITY_MISMATCH) && !probing) {
             probing = true;
             ask();
@@ -174,7 +182,7 @@ final class Handshake {
 
     /**
      * If the origin's first newer message lies behind the position, it continues the old one, as a restored backup does.
-     * Otherwise a source begins anew. A mirror cannot, because it would use sequences twice.
+     * Otherwise a source begins anew, with the messages that are newer than its last. A mirror cannot, because it would use sequences twice.
      */
     private void probed(ConsumerRequest.Created consumer, SourcePosition last) {
         if (consumer.streamSequence() >= last.sequence()) {
@@ -185,8 +193,9 @@ final class Handshake {
                     JsError.CONSUMER_STREAM_IDENTITY_MISMATCH.of(
                             "the origin has begun anew below the mirror's sequence " + last.sequence()
                                     + "; promote the mirror or create it again")));
+            probing = true;
         } else {
-            reset(consumer.identity(), 0, 0);
+            reset(consumer.identity(), 0, last.time());
         }
     }
 

@@ -32,6 +32,10 @@ final class Session implements InternalHandler {
     record FlowRequest(String reply, long consumerSequence, long streamSequence, long stored) {}
 
     private final String consumer;
+
+    /** Messages up to this time were copied from an earlier origin, of which this one may be a backup. */
+    private final long copiedUntil;
+
     private final Holdings holdings;
     private final Runnable wake;
     private final Delivery delivery = new Delivery();
@@ -62,7 +66,8 @@ final class Session implements InternalHandler {
     private boolean ended;
 
     /** @param position the origin's sequence up to which messages are not needed */
-    Session(ConsumerRequest.Created created, long position, Holdings holdings, Runnable wake) {
+    Session(ConsumerRequest.Created created, long position, long copiedUntil, Holdings holdings, Runnable wake) {
+        this.copiedUntil = copiedUntil;
         this.consumer = created.name();
         this.delivered = created.streamSequence();
         this.consumerSequence = created.consumerSequence();
@@ -90,7 +95,7 @@ final class Session implements InternalHandler {
         }
         heard = true;
         awaitsFlow = false;
-        boolean needed = delivery.streamSequence > packed;
+        boolean needed = delivery.streamSequence > packed && delivery.time > copiedUntil;
         if (delivery.consumerSequence != consumerSequence + 1
                 || message.subject().length() > MAX_SUBJECT_BYTES
                 || (needed && open == null && !holdings.hasRoom())) {

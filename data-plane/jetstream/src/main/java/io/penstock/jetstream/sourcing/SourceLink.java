@@ -6,6 +6,7 @@ import io.penstock.jetstream.group.Lifecycle;
 import io.penstock.jetstream.state.SourcedRecord;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.source.Source;
+import io.penstock.jetstream.state.source.SourcePosition;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.JsError;
 import java.util.Set;
@@ -23,10 +24,8 @@ final class SourceLink {
     /** A session of this many ticks shows that the link is not slow. */
     private static final int PROVEN_TICKS = 240;
 
-    /** Ticks until the next attempt: after an error, and when only a person can help. */
+    /** Ticks until the next attempt after an error. */
     private static final int RETRY_TICKS = 4;
-
-    private static final int SLOW_RETRY_TICKS = 20;
 
     /** So many answers to one request of flow control show that they do not arrive. */
     private static final int MAX_FLOW_ANSWERS = 5;
@@ -257,7 +256,9 @@ final class SourceLink {
                 position = consumer.streamSequence();
             }
             Runnable work = SourceLink.this::work;
-            session = new Session(consumer, position, holdings, () -> loop.execute(work));
+            SourcePosition last = stream.machine().features().positions().of(source.key());
+            long copiedUntil = last.sequence() == 0 && last.time() > 0 ? last.time() : -1;
+            session = new Session(consumer, position, copiedUntil, holdings, () -> loop.execute(work));
             if (silenceLimit == SILENT_TICKS || heardTicks > 0) {
                 originStall = null;
             }
@@ -274,7 +275,7 @@ final class SourceLink {
         public void failed(Stall why, boolean waited) {
             life.transitionTo(State.WAITING);
             originStall = why;
-            pauseTicks = waited ? 0 : why.reason() == Stall.Reason.ORIGIN_RECREATED ? SLOW_RETRY_TICKS : RETRY_TICKS;
+            pauseTicks = waited ? 0 : RETRY_TICKS;
         }
     }
 

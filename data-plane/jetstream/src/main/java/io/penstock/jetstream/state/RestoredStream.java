@@ -59,7 +59,8 @@ public final class RestoredStream {
     public void message(long sequence, long timestampNanos, String subject, byte[] block) {
         PublishHeaders headers = scratch.intake().restored(sequence, timestampNanos, block, now);
         StreamConfig config = scratch.config();
-        SourcePosition position = headers.source == null ? null : SourcePosition.ofHeader(headers.source, sequence);
+        SourcePosition position =
+                headers.source == null ? null : SourcePosition.ofHeader(headers.source, timestampNanos, sequence);
         if (config.mirror() != null) {
             position = new SourcePosition(Source.MIRROR_KEY, "", sequence, timestampNanos, sequence);
         }

@@ -1,0 +1,77 @@
+package io.penstock.jetstream;
+
+import static io.penstock.jetstream.Stored.json;
+import static io.penstock.jetstream.TestingNodes.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.jetstream.TestingNode.Message;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Mirrors in a cluster with its metadata. */
+class ClusterSourcingTest {
+    private final TestingMembers cluster = new TestingMembers(4, 3, 3, "").withSoloStreams();
+
+    /** Answers the node of the origin, which has one replica. */
+    private String mirrorOfAStreamOnOneNode() {
+        cluster.awaitGroups(3);
+        cluster.nodes.run(30 * SECOND);
+        String originNode = cluster.create("O", 1, json("'allow_direct':true"))
+                .at("/cluster/leader")
+                .asText();
+        JsonNode mirror = cluster.api("STREAM.CREATE.M", json("{'name':'M','num_replicas':3,'mirror':{'name':'O'}}"));
+        assertThat(mirror.at("/config/mirror_direct").asBoolean()).isTrue();
+        cluster.publish("O.a", "1", "1");
+        cluster.nodes.run(SECOND);
+        return originNode;
+    }
+
+    private String answeredBy(String... headers) {
+        Message got = cluster.request(cluster.router, SECOND, "$JS.API.DIRECT.GET.O.O.a", "", headers);
+        return got.status().isEmpty() ? got.header("Nats-Stream") : got.status();
+    }
+
+    @Test
+    void showsMirrorsAsAlternatesAndRefusesACycleThroughTheMetadata() {
+        mirrorOfAStreamOnOneNode();
+        assertThat(cluster.info("O").get("alternates").findValuesAsText("name")).containsExactly("O", "M");
+        assertThat(cluster.info("M").has("alternates")).isFalse();
+        assertThat(cluster.update("O", 1, "O.>", json("'sources':[{'name':'M'}]"))
+                        .at("/error/description")
+                        .asText())
+                .isEqualTo("detected cycle");
+    }
+
+    @Test
+    void answersForItsOriginWhileThatIsAwayAndResumesWithinTwoSecondsOfItsReturn() {
+        String originNode = mirrorOfAStreamOnOneNode();
+        assertThat(answeredBy()).isEqualTo("O");
+        cluster.crash(originNode, true);
+        cluster.nodes.run(60 * SECOND);
+        assertThat(answeredBy()).isEqualTo("M");
+        assertThat(answeredBy("Penstock-Consistency", "linearizable")).isEqualTo("503");
+        assertThat(cluster.api("STREAM.STATUS.M", "").at("/mirror/stall_reason").asText())
+                .isEqualTo("origin_unreachable");
+        cluster.restart(originNode);
+        for (int tries = 0; cluster.publish("O.a", "2", "2") == null; tries++) {
+            assertThat(tries).isLessThan(60);
+        }
+        cluster.nodes.run(2 * SECOND);
+        assertThat(cluster.info("M").at("/state/messages").asInt()).isEqualTo(2);
+        assertThat(answeredBy()).isEqualTo("O");
+    }
+
+    @Test
+    void refusesWhatAnOlderNodeCannotApply() {
+        cluster.nodes.version("n3", 2);
+        cluster.awaitGroups(3);
+        for (String more :
+                List.of("'sources':[{'name':'O'}]", "'allow_msg_counter':true", "'allow_msg_schedules':true")) {
+            assertThat(cluster.create("X", 3, json(more))
+                            .at("/error/description")
+                            .asText())
+                    .endsWith("not supported until every server of the cluster is upgraded");
+        }
+    }
+}

@@ -1,0 +1,390 @@
+package io.penstock.jetstream;
+
+import static io.penstock.jetstream.Answers.error;
+import static io.penstock.jetstream.Stored.json;
+import static io.penstock.jetstream.TestingNodes.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.jetstream.group.DiskSpace;
+import io.penstock.jetstream.state.StreamCopy;
+import io.penstock.protocol.jetstream.GoTime;
+import io.penstock.storage.StoredMessage;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** Mirrors and sources of streams on the same node. */
+class SourcingTest {
+    private final TestingNode node = new TestingNode().start();
+
+    private JsonNode create(String name, String more) {
+        JsonNode made = node.createStream(name, json(more));
+        node.loop.runAll();
+        return made;
+    }
+
+    private JsonNode update(String name, String more) {
+        return node.api("STREAM.UPDATE." + name, json("{'name':'" + name + "'," + more + "}"));
+    }
+
+    private List<String> payloads(String name) {
+        return Stored.payloads(node.stream(name));
+    }
+
+    private void publish(String subject, String... payloads) {
+        for (String payload : payloads) {
+            node.publish(subject, payload);
+        }
+    }
+
+    private JsonNode status(String name) {
+        JsonNode status = node.api("STREAM.STATUS." + name, "");
+        return status.has("mirror") ? status.get("mirror") : status.at("/sources/0");
+    }
+
+    private String stall(String name) {
+        return status(name).get("stall_reason").asText();
+    }
+
+    private void twoSeconds() {
+        node.loop.advance(2 * SECOND);
+    }
+
+    @Test
+    void aMirrorKeepsSequencesTimesAndGaps() {
+        create("O", "'subjects':['o.*']");
+        publish("o.a", "1", "2", "3");
+        node.api("STREAM.MSG.DELETE.O", json("{'seq':2}"));
+        node.loop.advance(SECOND);
+        create("M", "'mirror':{'name':'O'}");
+        node.publish("o.b", "4", "Nats-Expected-Last-Sequence", "3");
+        assertThat(Stored.messages(node.stream("M")))
+                .usingRecursiveFieldByFieldElementComparatorIgnoringFields("headers")
+                .isEqualTo(Stored.messages(node.stream("O")));
+        assertThat(Stored.messages(node.stream("M")).getLast().headers()).isEmpty();
+        assertThat(status("M").toString())
+                .isEqualTo(json(
+                        "{'name':'O','state':'current','lag':0,'lag_time':0,'last_sequence':4,'stall_reason':''}"));
+        assertThat(node.api("STREAM.INFO.M", "").get("mirror").toString())
+                .isEqualTo(json("{'name':'O','lag':0,'active':0}"));
+    }
+
+    @Test
+    void skipsAGapOfAnyLengthInOneStep() {
+        create("O", "'first_seq':5000000000001");
+        create("M", "'mirror':{'name':'O'}");
+        assertThat(node.api("STREAM.INFO.M", "").at("/state/first_seq").asLong())
+                .isEqualTo(5000000000001L);
+        publish("O", "1");
+        node.api("STREAM.PURGE.O", json("{'seq':9000000000001}"));
+        publish("O", "2");
+        assertThat(Stored.messages(node.stream("M")))
+                .extracting(StoredMessage::sequence)
+                .containsExactly(5000000000001L, 9000000000001L);
+        assertThat(StreamCopy.rest(node.stream("M").machine())).hasSizeLessThan(1000);
+    }
+
+    @Test
+    void beginsAtASequenceOrATimeAndFiltersAndTransforms() {
+        create("O", "'subjects':['o.*']");
+        publish("o.a", "1", "2");
+        node.loop.advance(SECOND);
+        String time = GoTime.format(node.loop.now());
+        publish("o.b", "3");
+        publish("o.c", "4");
+        create("SEQ", "'mirror':{'name':'O','opt_start_seq':2,'filter_subject':'o.a'}");
+        create("TIME", "'sources':[{'name':'O','opt_start_time':'" + time + "'}]");
+        create("MAP", "'sources':[{'name':'O','subject_transforms':[{'src':'o.b','dest':'x'},{'src':'o.c'}]}]");
+        assertThat(payloads("SEQ")).containsExactly("2");
+        assertThat(payloads("TIME")).containsExactly("3", "4");
+        List<StoredMessage> mapped = Stored.messages(node.stream("MAP"));
+        assertThat(mapped).extracting(StoredMessage::subject).containsExactly("x", "o.c");
+        assertThat(Stored.header(mapped.getFirst(), "Nats-Stream-Source"))
+                .isEqualTo("O 3 o.b\fo.c x\f> o.b " + node.stream("O").identity());
+    }
+
+    @Test
+    void aChainKeepsOnlyTheLastSourceHeaderAndRepublishes() {
+        create("O", "");
+        create("A", "'sources':[{'name':'O'}]");
+        create("B", "'sources':[{'name':'A'}],'republish':{'src':'O','dest':'seen'}");
+        TestingNode.Inbox seen = node.inbox("seen");
+        publish("O", "1");
+        assertThat(seen.take().headers())
+                .containsOnlyOnce("Nats-Stream-Source")
+                .contains("Nats-Stream-Source: A 1 > > O ");
+    }
+
+    @Test
+    void copiesNothingTwiceAfterACrashThoughItsMessagesAreGone() {
+        create("O", "");
+        create("T", "'sources':[{'name':'O'}]");
+        publish("O", "1", "2");
+        node.api("STREAM.PURGE.T", "");
+        node.checkpoint();
+        publish("O", "3");
+        node.crash();
+        publish("O", "4");
+        twoSeconds();
+        assertThat(payloads("T")).containsExactly("3", "4");
+        assertThat(node.api("STREAM.INFO.T", "").at("/sources/0/seq").asLong()).isEqualTo(4);
+    }
+
+    @Test
+    void aSourceThatIsAddedAgainGoesOnUnlessItsMessagesWerePurged() {
+        create("O", "");
+        create("T", "'sources':[{'name':'O'}]");
+        publish("O", "1");
+        update("T", "'subjects':['t']");
+        publish("O", "2");
+        assertThat(payloads("T")).containsExactly("1");
+        update("T", "'sources':[{'name':'O'}]");
+        assertThat(payloads("T")).containsExactly("1", "2");
+        update("T", "'subjects':['t']");
+        node.api("STREAM.PURGE.T", "");
+        update("T", "'sources':[{'name':'O'}]");
+        assertThat(payloads("T")).containsExactly("1", "2");
+    }
+
+    @Test
+    void resumesWithinTwoSecondsOfItsOriginsReturn() {
+        create("T", "'sources':[{'name':'O'}]");
+        node.loop.advance(60 * SECOND);
+        assertThat(stall("T")).isEqualTo("origin_missing");
+        assertThat(status("T").get("lag_time").asLong()).isGreaterThan(59 * SECOND);
+        assertThat(error(node.api("STREAM.INFO.T", "").at("/sources/0"))).isEqualTo(10059);
+        create("O", "");
+        publish("O", "1", "2");
+        twoSeconds();
+        assertThat(payloads("T")).containsExactly("1", "2");
+
+        node.api("STREAM.DELETE.O", "");
+        create("O", "");
+        publish("O", "a", "b", "c");
+        twoSeconds();
+        assertThat(payloads("T")).containsExactly("1", "2", "a", "b", "c");
+        assertThat(stall("T")).isEmpty();
+    }
+
+    @Test
+    void noticesThatAnOriginInMemoryBeganAnew() {
+        create("O", "'storage':'memory'");
+        create("T", "'sources':[{'name':'O'}]");
+        publish("O", "1", "2");
+        node.loop.advance(SECOND);
+        node.crash();
+        publish("O", "a");
+        twoSeconds();
+        assertThat(payloads("T")).containsExactly("1", "2", "a");
+    }
+
+    @Test
+    void aMirrorStallsAtARecreatedOriginUnlessThatContinuesItsSequences() {
+        create("O", "");
+        create("M", "'mirror':{'name':'O'}");
+        publish("O", "1", "2");
+        node.loop.advance(SECOND);
+        node.api("STREAM.DELETE.O", "");
+        create("O", "");
+        publish("O", "a", "b", "c");
+        twoSeconds();
+        assertThat(stall("M")).isEqualTo("origin_recreated");
+        node.api("STREAM.DELETE.O", "");
+        create("O", "'first_seq':3");
+        publish("O", "3");
+        twoSeconds();
+        assertThat(payloads("M")).containsExactly("1", "2", "3");
+    }
+
+    @Test
+    void aWorkQueueKeepsItsMessagesUntilTheCopyIsCommitted() {
+        create("Q", "'retention':'workqueue'");
+        create("T", "'sources':[{'name':'Q'}],'persist_mode':'async'");
+        node.logOf("T").hold();
+        publish("Q", "1", "2");
+        node.loop.advance(10 * SECOND);
+        assertThat(payloads("Q")).hasSize(2);
+        node.logOf("T").release();
+        twoSeconds();
+        assertThat(payloads("T")).containsExactly("1", "2");
+        assertThat(payloads("Q")).isEmpty();
+        assertThat(node.logOf("T").asyncProposals()).isZero();
+        node.api("STREAM.DELETE.T", "");
+        assertThat(node.stream("Q").machine().consumers()).isEmpty();
+    }
+
+    @Test
+    void copiesThroughAConsumerThatTheOwnerMade() {
+        create("O", "'retention':'interest'");
+        node.createConsumer(
+                "O",
+                "c",
+                json(
+                        "'deliver_subject':'d','ack_policy':'flow_control','flow_control':true,'idle_heartbeat':1000000000"));
+        node.createConsumer("O", "plain", json("'deliver_subject':'e'"));
+        create("WRONG", "'mirror':{'name':'O','consumer':{'name':'plain','deliver_subject':'e'}}");
+        assertThat(error(status("WRONG"))).isEqualTo(10214);
+        publish("O", "1");
+        create("T", "'sources':[{'name':'O','consumer':{'name':'c','deliver_subject':'d'}}]");
+        node.crash();
+        publish("O", "2");
+        twoSeconds();
+        assertThat(payloads("T")).containsExactly("1", "2");
+        node.api("STREAM.DELETE.T", "");
+        assertThat(node.stream("O").machine().consumer("c")).isNotNull();
+    }
+
+    @Test
+    void aFullStreamStallsTheCopyAndTakesTheRestAsRoomIsMade() {
+        create("Q", "'retention':'workqueue'");
+        publish("Q", "1", "2", "3", "4", "5");
+        create("T", "'sources':[{'name':'Q'}],'max_msgs':2,'discard':'new'");
+        node.loop.advance(10 * SECOND);
+        assertThat(stall("T")).isEqualTo("stream_full");
+        assertThat(status("T").get("lag").asLong()).isEqualTo(3);
+        assertThat(payloads("Q")).contains("3", "4", "5");
+        node.api("STREAM.PURGE.T", "");
+        assertThat(payloads("T")).containsExactly("3", "4");
+        node.api("STREAM.PURGE.T", "");
+        twoSeconds();
+        assertThat(payloads("T")).containsExactly("5");
+        assertThat(payloads("Q")).isEmpty();
+        assertThat(stall("T")).isEmpty();
+    }
+
+    @Test
+    void fillsTheAccountsLimitAndGoesOnWhenItIsRaised() {
+        create("O", "");
+        for (int i = 0; i < 20; i++) {
+            publish("O", "x".repeat(1000));
+        }
+        node.hosts.enable("A", node.client, new JetStreamLimits(-1, 30_000, -1, -1, -1, -1, -1, false, Map.of()));
+        create("M", "'mirror':{'name':'O'}");
+        twoSeconds();
+        assertThat(stall("M")).isEqualTo("account_limit");
+        assertThat(payloads("M")).hasSize(9);
+        node.hosts.enable("A", node.client, TestingNode.UNLIMITED);
+        twoSeconds();
+        assertThat(payloads("M")).hasSize(20);
+    }
+
+    @Test
+    void waitsForRoomOnTheDisk() {
+        boolean[] full = {false};
+        node.room = new DiskSpace() {
+            @Override
+            public boolean full() {
+                return full[0];
+            }
+
+            @Override
+            public boolean behind() {
+                return false;
+            }
+        };
+        node.crash();
+        create("O", "'storage':'memory'");
+        create("M", "'mirror':{'name':'O'}");
+        full[0] = true;
+        publish("O", "1", "2");
+        twoSeconds();
+        assertThat(stall("M")).isEqualTo("storage_full");
+        full[0] = false;
+        twoSeconds();
+        assertThat(payloads("M")).containsExactly("1", "2");
+    }
+
+    @Test
+    void waitsAtAMessageThatIsTooLargeUntilTheOriginDeletesIt() {
+        create("O", "");
+        create("M", "'mirror':{'name':'O'},'max_msg_size':5");
+        publish("O", "1", "too large", "3");
+        twoSeconds();
+        assertThat(stall("M")).isEqualTo("message_refused");
+        assertThat(payloads("M")).containsExactly("1");
+        node.api("STREAM.MSG.DELETE.O", json("{'seq':2}"));
+        twoSeconds();
+        assertThat(payloads("M")).containsExactly("1", "3");
+        assertThat(stall("M")).isEmpty();
+    }
+
+    @Test
+    void aPromotedMirrorKnowsTheIdsOfItsOrigin() {
+        create("O", "");
+        create("M", "'mirror':{'name':'O'}");
+        node.publish("O", "1", "Nats-Msg-Id", "x");
+        node.checkpoint();
+        node.crash();
+        node.api("STREAM.DELETE.O", "");
+        assertThat(update("M", "'subjects':['O']").has("mirror")).isFalse();
+        assertThat(node.publish("O", "1", "Nats-Msg-Id", "x").get("duplicate").asBoolean())
+                .isTrue();
+        assertThat(node.publish("O", "2").get("seq").asLong()).isEqualTo(2);
+    }
+
+    @Test
+    void aMirrorOfABucketFollowsRollUpsAndAnswersForItsMissingOrigin() {
+        String bucket = "'max_msgs_per_subject':5,'allow_rollup_hdrs':true,'discard':'new',";
+        create("KV_a", bucket + "'subjects':['$KV.a.>'],'allow_direct':true");
+        create("KV_b", bucket + "'mirror':{'name':'KV_a'}");
+        publish("$KV.a.gone", "1", "2");
+        publish("$KV.a.k", "v");
+        node.publish("$KV.a.gone", "", "KV-Operation", "PURGE", "Nats-Rollup", "sub");
+        assertThat(payloads("KV_b")).containsExactly("v", "");
+        node.api("STREAM.DELETE.KV_a", "");
+        TestingNode.Message value = node.request("$JS.API.DIRECT.GET.KV_a.$KV.a.k", "");
+        assertThat(value.payload()).isEqualTo("v");
+        assertThat(value.header("Nats-Stream")).isEqualTo("KV_b");
+        assertThat(node.request("$JS.API.DIRECT.GET.KV_b.$KV.a.k", "").status()).isEqualTo("503");
+        assertThat(node.request("$JS.API.DIRECT.GET.KV_a.$KV.a.k", "", "Penstock-Consistency", "linearizable")
+                        .status())
+                .isEqualTo("503");
+    }
+
+    @Test
+    void aSuspendedStreamKeepsItsPosition() {
+        create("O", "");
+        create("T", "'sources':[{'name':'O'}]");
+        publish("O", "1");
+        update("T", "'sources':[{'name':'O'}],'metadata':{'penstock.suspended':'true'}");
+        node.api("STREAM.PURGE.T", "");
+        publish("O", "2");
+        twoSeconds();
+        assertThat(stall("T")).isEqualTo("suspended");
+        assertThat(payloads("T")).isEmpty();
+        update("T", "'sources':[{'name':'O'}]");
+        assertThat(payloads("T")).containsExactly("2");
+    }
+
+    @Test
+    void catchesUpInFewRecordsAndThenWritesNothingAndHoldsNothing() {
+        create("O", "");
+        for (int i = 0; i < 30_000; i++) {
+            node.send("O", null, "x".repeat(128));
+            if (i % 1000 == 0) {
+                node.loop.runAll();
+            }
+        }
+        create("M", "'mirror':{'name':'O'}");
+        assertThat(node.stream("M").machine().store().state().messages()).isEqualTo(30_000);
+        long entries = node.logOf("M").lastIndex();
+        assertThat(entries).isLessThan(300);
+        node.loop.advance(60 * SECOND);
+        assertThat(node.logOf("M").lastIndex()).isEqualTo(entries);
+        node.api("STREAM.DELETE.M", "");
+        node.api("STREAM.DELETE.O", "");
+        assertThat(node.hosts.accounts().get("A").memory().bytes()).isZero();
+    }
+
+    @Test
+    void countsDiscardedMessagesAndRefusalsThatNobodyHeard() {
+        create("O", "'max_msgs':2,'max_msg_size':5");
+        publish("O", "1", "2", "3", "too large");
+        node.send("O", null, "too large");
+        JsonNode status = node.api("STREAM.STATUS.O", "");
+        assertThat(status.get("discarded").asLong()).isEqualTo(1);
+        assertThat(status.get("refused_without_reply").asLong()).isEqualTo(1);
+    }
+}

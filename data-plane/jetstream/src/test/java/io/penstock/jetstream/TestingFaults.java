@@ -1,0 +1,136 @@
+package io.penstock.jetstream;
+
+import static io.penstock.jetstream.TestingNodes.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.penstock.jetstream.TestingNodes.Node;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+
+/** The faults that simulations play against {@link TestingNodes}. At most one node is down or cut off at a time. */
+final class TestingFaults {
+    private static final long MILLI = 1_000_000L;
+
+    private final TestingNodes nodes;
+    private final Random random;
+    private boolean dangerous;
+    private String cutOff;
+
+    TestingFaults(TestingNodes nodes) {
+        this.nodes = nodes;
+        this.random = nodes.cluster.random();
+        nodes.cluster.onPersist((node, what) -> dangerous && allUp() && cutOff == null && random.nextInt(60) == 0);
+    }
+
+    /** Sets whether a node may die whenever something gets to its disk. */
+    void dangerous(boolean value) {
+        dangerous = value;
+    }
+
+    /** Ends all faults, and waits until the streams have arrived and the replicas are level. */
+    void end(Collection<String> streams) {
+        dangerous = false;
+        bury();
+        restart();
+        nodes.lateness.clear();
+        nodes.cluster.runUntil(() -> streams.stream().noneMatch(nodes::moving), 300 * SECOND);
+        nodes.cluster.runUntil(nodes::informed, 60 * SECOND);
+        nodes.cluster.run(3 * SECOND);
+        nodes.settle();
+    }
+
+    /** Lets the replicas compare their digests, which must find no difference. */
+    void assertNoDivergence() {
+        compare();
+        nodes.cluster.run(10 * SECOND);
+        nodes.nodes
+                .values()
+                .forEach(node -> assertThat(node.hosts.repairCounts().diverged())
+                        .as("replicas found to differ")
+                        .isZero());
+    }
+
+    private boolean allUp() {
+        return nodes.cluster.nodes().stream().allMatch(nodes.cluster::up);
+    }
+
+    /** Follows up on nodes that died at a moment of the dice's choice. */
+    void bury() {
+        for (String name : nodes.cluster.nodes()) {
+            if (!nodes.cluster.up(name)) {
+                nodes.died(name, random.nextBoolean());
+            }
+        }
+    }
+
+    private String anyNode() {
+        List<String> names = List.copyOf(nodes.nodes.keySet());
+        return names.get(random.nextInt(names.size()));
+    }
+
+    void checkpoint() {
+        String name = anyNode();
+        nodes.cluster.loop(name).execute(() -> nodes.nodes.get(name).checkpoint());
+        nodes.cluster.run(MILLI);
+    }
+
+    void crash() {
+        if (allUp() && cutOff == null) {
+            nodes.crash(anyNode(), random.nextBoolean());
+        }
+    }
+
+    void restart() {
+        for (String name : nodes.cluster.nodes()) {
+            if (!nodes.cluster.up(name) && !nodes.nodes.containsKey(name)) {
+                nodes.restart(name);
+            }
+        }
+        if (cutOff != null) {
+            nodes.heal();
+            cutOff = null;
+        }
+    }
+
+    void isolate() {
+        if (allUp() && cutOff == null) {
+            cutOff = anyNode();
+            nodes.isolate(cutOff);
+        }
+    }
+
+    /** One node hears late of where streams are, the others at once. */
+    void late() {
+        nodes.lateness.clear();
+        nodes.lateness.put(anyNode(), random.nextLong(5 * SECOND));
+    }
+
+    /** The replicas compare: they are equal all the time, so nothing may come of it. */
+    void compare() {
+        nodes.nodes
+                .values()
+                .forEach(node -> node.groups.forEach(
+                        group -> nodes.cluster.loop(node.name).execute(group.engine::compareReplicas)));
+    }
+
+    void move(String stream) {
+        String[] groups = {TestingNodes.GROUP, TestingNodes.OTHER, "solo:n1", "solo:n3"};
+        String target = groups[random.nextInt(groups.length)];
+        // To where it is means to stay.
+        nodes.move(stream, target.equals(nodes.group(stream)) ? "" : target);
+    }
+
+    void equal(String when) {
+        Map<Long, List<String>> byHash = new HashMap<>();
+        for (Node node : nodes.nodes.values()) {
+            long hash = node.groups.get(0).engine.streams().stateHash()
+                    ^ Long.rotateLeft(node.groups.get(1).engine.streams().stateHash(), 7);
+            byHash.computeIfAbsent(hash, h -> new ArrayList<>()).add(node.name);
+        }
+        assertThat(byHash.values()).as("replicas " + when).hasSize(1);
+    }
+}
