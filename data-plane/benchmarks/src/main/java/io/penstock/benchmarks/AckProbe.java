@@ -1,5 +1,8 @@
 package io.penstock.benchmarks;
 
+import io.penstock.benchmarks.client.ApiConnection;
+import io.penstock.benchmarks.client.Latencies;
+import io.penstock.benchmarks.client.RequestLoad;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,7 @@
 package io.penstock.benchmarks;
 
+import io.penstock.benchmarks.client.Api;
+import io.penstock.benchmarks.client.ApiConnection;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

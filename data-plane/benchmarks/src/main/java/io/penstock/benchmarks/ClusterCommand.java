@@ -2,6 +2,8 @@ package io.penstock.benchmarks;
 
 import io.penstock.benchmarks.NatsBench.Figures;
 import io.penstock.benchmarks.Report.Round;
+import io.penstock.benchmarks.client.Api;
+import io.penstock.benchmarks.client.ApiConnection;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.penstock.benchmarks;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.benchmarks.client.RequestLoad;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;

@@ -1,6 +1,8 @@
 package io.penstock.benchmarks;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.benchmarks.client.Latencies;
+import io.penstock.benchmarks.client.RequestLoad;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;

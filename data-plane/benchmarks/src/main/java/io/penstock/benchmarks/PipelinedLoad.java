@@ -1,6 +1,8 @@
 package io.penstock.benchmarks;
 
 import io.penstock.benchmarks.NatsBench.Figures;
+import io.penstock.benchmarks.client.ApiConnection;
+import io.penstock.benchmarks.client.RequestLoad;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,10 @@
 package io.penstock.benchmarks;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.benchmarks.client.Api;
+import io.penstock.benchmarks.client.ApiConnection;
+import io.penstock.benchmarks.client.BoundedRequests;
+import io.penstock.benchmarks.client.Latencies;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

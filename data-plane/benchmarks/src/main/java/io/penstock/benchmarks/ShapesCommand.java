@@ -2,6 +2,9 @@ package io.penstock.benchmarks;
 
 import io.penstock.benchmarks.NatsBench.Figures;
 import io.penstock.benchmarks.Report.Round;
+import io.penstock.benchmarks.client.Api;
+import io.penstock.benchmarks.client.ApiConnection;
+import io.penstock.benchmarks.client.RequestLoad;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,6 +2,9 @@ package io.penstock.benchmarks;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.benchmarks.client.Api;
+import io.penstock.benchmarks.client.ApiConnection;
+import io.penstock.benchmarks.client.RequestLoad;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;

@@ -1,4 +1,4 @@
-package io.penstock.benchmarks;
+package io.penstock.benchmarks.client;
 
 import java.io.BufferedOutputStream;
 import java.io.EOFException;
@@ -21,9 +21,9 @@ import java.util.concurrent.atomic.AtomicLong;
  * A client with many requests under way. Answers are heard on the connection's thread; what that thread sends in turn
  * goes out when it has nothing left to read, so that a window of requests is one write.
  */
-final class ApiConnection implements AutoCloseable {
+public final class ApiConnection implements AutoCloseable {
     /** Hears the answer to a request, on the connection's thread. */
-    interface Answer {
+    public interface Answer {
         /**
          * @param status of the headers, 503 when nobody took the request, 0 when there is none
          * @param body what was answered, or the status line if there is a status; null when the connection is lost
@@ -68,12 +68,12 @@ final class ApiConnection implements AutoCloseable {
         reader.setDaemon(true);
     }
 
-    static ApiConnection open(int port) throws IOException {
+    public static ApiConnection open(int port) throws IOException {
         return open(port, "");
     }
 
     /** @param user also the password; empty for none */
-    static ApiConnection open(int port, String user) throws IOException {
+    public static ApiConnection open(int port, String user) throws IOException {
         String credentials = user.isEmpty() ? "" : "\"user\":\"" + user + "\",\"pass\":\"" + user + "\",";
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
         socket.setTcpNoDelay(true);
@@ -98,12 +98,12 @@ final class ApiConnection implements AutoCloseable {
     }
 
     /** Sends a request; the answer is told at most once. */
-    void request(String subject, byte[] body, Answer answer) throws IOException {
+    public void request(String subject, byte[] body, Answer answer) throws IOException {
         request(subject, "", body, answer);
     }
 
     /** @param header one line, or empty */
-    void request(String subject, String header, byte[] body, Answer answer) throws IOException {
+    public void request(String subject, String header, byte[] body, Answer answer) throws IOException {
         long id = next.incrementAndGet();
         waiting.put(id, answer);
         String head = header.isEmpty()
@@ -132,7 +132,7 @@ final class ApiConnection implements AutoCloseable {
     }
 
     /** Sends protocol lines and waits until the server has taken them; false when it has closed the connection. */
-    boolean sendAndWait(String lines) throws IOException, InterruptedException {
+    public boolean sendAndWait(String lines) throws IOException, InterruptedException {
         if (lost) {
             return false;
         }
@@ -151,12 +151,12 @@ final class ApiConnection implements AutoCloseable {
     }
 
     /** The first -ERR line of the server; empty while there is none. */
-    String error() {
+    public String error() {
         return error;
     }
 
     /** Messages that were no answer to a request, such as those of a consumer. */
-    long deliveries() {
+    public long deliveries() {
         return deliveries.get();
     }
 

@@ -1,4 +1,4 @@
-package io.penstock.benchmarks;
+package io.penstock.benchmarks.client;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -6,7 +6,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /** Many requests of the API, so many at a time, with their latencies and what went wrong. */
-final class BoundedRequests {
+public final class BoundedRequests {
     /** An answer that takes longer is given up, so that a server which forgets one does not end the measurement. */
     private static final long PATIENCE_SECONDS = 20;
 
@@ -28,7 +28,7 @@ final class BoundedRequests {
     private long told = begin;
     private long end = begin;
 
-    BoundedRequests(ApiConnection connection, int parallel, String what, int total) {
+    public BoundedRequests(ApiConnection connection, int parallel, String what, int total) {
         this.connection = connection;
         this.what = what;
         this.total = total;
@@ -37,7 +37,7 @@ final class BoundedRequests {
     }
 
     /** Sends as soon as there is room. */
-    void send(String subject, byte[] body) throws IOException, InterruptedException {
+    public void send(String subject, byte[] body) throws IOException, InterruptedException {
         acquire(1);
         long sent = System.nanoTime();
         connection.request(subject, body, (status, answer) -> {
@@ -74,7 +74,7 @@ final class BoundedRequests {
     }
 
     /** Waits for the last answers. */
-    void finish() throws InterruptedException {
+    public void finish() throws InterruptedException {
         if (!room.tryAcquire(Math.max(0, parallel - lost()), PATIENCE_SECONDS, TimeUnit.SECONDS)) {
             lose(Math.max(0, parallel - lost() - room.availablePermits()));
         }
@@ -84,20 +84,20 @@ final class BoundedRequests {
         return lost;
     }
 
-    synchronized int succeeded() {
+    public synchronized int succeeded() {
         return latencies.count();
     }
 
-    synchronized Latencies latencies() {
+    public synchronized Latencies latencies() {
         return latencies;
     }
 
-    double seconds() {
+    public double seconds() {
         return Math.max(1, end - begin) / 1e9;
     }
 
     /** What went wrong, for people; nothing when nothing did. */
-    synchronized String trouble() {
+    public synchronized String trouble() {
         return failed + lost == 0
                 ? ""
                 : String.format("; %,d failed, %,d without answer: %s", failed, lost, firstFailure);

@@ -1,4 +1,4 @@
-package io.penstock.benchmarks;
+package io.penstock.benchmarks.client;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /** Requests with a fixed number in flight: each answer lets the next one go. */
-final class RequestLoad {
+public final class RequestLoad {
     /** The load ends when nothing is answered for this long. */
     private static final long SILENCE_SECONDS = 60;
 
@@ -16,25 +16,26 @@ final class RequestLoad {
     private static final int ERROR_WITHIN = 128;
 
     /** @param header one line such as {@code Nats-Msg-Id: 7}, or empty */
-    record Request(ApiConnection connection, String subject, String header, byte[] body) {
-        Request(ApiConnection connection, String subject, byte[] body) {
+    public record Request(ApiConnection connection, String subject, String header, byte[] body) {
+        public Request(ApiConnection connection, String subject, byte[] body) {
             this(connection, subject, "", body);
         }
     }
 
     /** Makes the requests; any thread. */
-    interface Source {
+    public interface Source {
         /** @param slot which of the requests in flight this one is */
         Request request(long number, int slot);
     }
 
     /** @param refusal the first answer that was no success; empty when there was none */
-    record Result(long succeeded, long refused, long unanswered, String refusal, double seconds, Latencies latencies) {
-        double rate() {
+    public record Result(
+            long succeeded, long refused, long unanswered, String refusal, double seconds, Latencies latencies) {
+        public double rate() {
             return succeeded / seconds;
         }
 
-        Result requireSuccess() throws IOException {
+        public Result requireSuccess() throws IOException {
             if (refused + unanswered > 0) {
                 throw new IOException(String.format(
                         "after %,d requests, %,d were refused and %,d not answered: %s",
@@ -68,12 +69,12 @@ final class RequestLoad {
     }
 
     /** Sends this many requests, or up to the first refusal. */
-    static Result untilRefused(int inFlight, long count, Source source) throws InterruptedException {
+    public static Result untilRefused(int inFlight, long count, Source source) throws InterruptedException {
         return new RequestLoad(source, count, Long.MAX_VALUE, true).run(inFlight);
     }
 
     /** Sends for this long, whatever the answers are, and waits for the last of them. */
-    static Result during(Duration time, int inFlight, Source source) throws InterruptedException {
+    public static Result during(Duration time, int inFlight, Source source) throws InterruptedException {
         return new RequestLoad(source, Long.MAX_VALUE, time.toNanos(), false).run(inFlight);
     }
 
@@ -142,7 +143,7 @@ final class RequestLoad {
     }
 
     /** What is wrong with an answer; empty when nothing is. */
-    static String problem(int status, byte[] body) {
+    public static String problem(int status, byte[] body) {
         if (body == null) {
             return "connection lost";
         }

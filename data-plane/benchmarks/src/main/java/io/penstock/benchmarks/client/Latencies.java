@@ -1,25 +1,25 @@
-package io.penstock.benchmarks;
+package io.penstock.benchmarks.client;
 
 import java.util.Arrays;
 
 /** Gathers latencies; quantiles are exact. Not for several threads at once. */
-final class Latencies {
+public final class Latencies {
     private long[] nanos = new long[1024];
     private int count;
 
-    void add(long latencyNanos) {
+    public void add(long latencyNanos) {
         if (count == nanos.length) {
             nanos = Arrays.copyOf(nanos, 2 * count);
         }
         nanos[count++] = latencyNanos;
     }
 
-    int count() {
+    public int count() {
         return count;
     }
 
     /** The latency in milliseconds that this share of all did not exceed; NaN when there are none. */
-    double at(double share) {
+    public double at(double share) {
         if (count == 0) {
             return Double.NaN;
         }

@@ -1,4 +1,4 @@
-package io.penstock.benchmarks;
+package io.penstock.benchmarks.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

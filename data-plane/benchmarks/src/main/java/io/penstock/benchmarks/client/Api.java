@@ -1,4 +1,4 @@
-package io.penstock.benchmarks;
+package io.penstock.benchmarks.client;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
 /** Requests of the JetStream API, one at a time. */
-final class Api {
+public final class Api {
     private static final ObjectMapper JSON = new ObjectMapper();
     /** The error code of "no suitable peers for placement". */
     private static final int NO_PEERS = 10005;
@@ -19,12 +19,12 @@ final class Api {
 
     private final ApiConnection connection;
 
-    Api(ApiConnection connection) {
+    public Api(ApiConnection connection) {
         this.connection = connection;
     }
 
     /** The configuration of a stream in files with three replicas. */
-    static ObjectNode stream(String name, String subject) {
+    public static ObjectNode stream(String name, String subject) {
         ObjectNode config = JSON.createObjectNode();
         config.put("name", name).put("storage", "file").put("num_replicas", 3);
         config.put("retention", "limits").put("discard", "old");
@@ -34,13 +34,13 @@ final class Api {
     }
 
     /** The stream behind a key-value bucket, as clients make it. */
-    static ObjectNode bucket(String name) {
+    public static ObjectNode bucket(String name) {
         ObjectNode config = stream("KV_" + name, "$KV." + name + ".>");
         config.put("max_msgs_per_subject", 1).put("allow_direct", true).put("allow_rollup_hdrs", true);
         return config.put("deny_delete", true).put("discard", "new");
     }
 
-    static byte[] bytes(JsonNode node) {
+    public static byte[] bytes(JsonNode node) {
         return node.toString().getBytes(StandardCharsets.UTF_8);
     }
 
@@ -49,7 +49,7 @@ final class Api {
     }
 
     /** Asks once; an answer that is an error is an answer too. */
-    JsonNode ask(String subject, byte[] body) throws IOException, InterruptedException {
+    public JsonNode ask(String subject, byte[] body) throws IOException, InterruptedException {
         CompletableFuture<byte[]> heard = new CompletableFuture<>();
         connection.request("$JS.API." + subject, body, (status, answer) -> {
             if (status == 503 || answer == null) {
@@ -68,7 +68,7 @@ final class Api {
     }
 
     /** Creates a stream and tells its leader's name. A cluster that has just formed may not know all its nodes yet. */
-    String create(ObjectNode config) throws IOException, InterruptedException {
+    public String create(ObjectNode config) throws IOException, InterruptedException {
         long until = System.nanoTime() + LIMIT_SECONDS * 1_000_000_000L;
         JsonNode answer = ask("STREAM.CREATE." + config.get("name").asText(), bytes(config));
         while (answer.path("error").path("err_code").asInt() == NO_PEERS && System.nanoTime() < until) {
