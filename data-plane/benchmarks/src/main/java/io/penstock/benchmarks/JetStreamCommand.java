@@ -4,6 +4,7 @@ import io.penstock.benchmarks.NatsBench.Figures;
 import io.penstock.benchmarks.Report.Round;
 import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -13,7 +14,8 @@ import picocli.CommandLine.Mixin;
         name = "js",
         mixinStandardHelpOptions = true,
         description = "R1 file: publish sync and 500 in flight, consume, fetch. Ours acknowledges after fsync; the"
-                + " reference once with sync_interval: always and once with its default of two minutes.")
+                + " reference once with sync_interval: always and once with its default of two minutes. Then mirrors,"
+                + " sources and schedules. The cases of --only: publish, read, mirror, resume, sources, schedules.")
 final class JetStreamCommand implements Callable<Integer> {
     private static final String CONFIGURATION = "jetstream { store_dir: \"@STORE@\"\n%s }\n";
 
@@ -43,23 +45,56 @@ final class JetStreamCommand implements Callable<Integer> {
     @Mixin
     private Servers servers;
 
+    @Mixin
+    private Selection selection;
+
+    private enum Case {
+        PUBLISH,
+        READ,
+        MIRROR,
+        RESUME,
+        SOURCES,
+        SCHEDULES
+    }
+
     @Override
     public Integer call() throws IOException, InterruptedException {
+        List<Case> cases =
+                selection.of(List.of(Case.values()), each -> each.name().toLowerCase(Locale.ROOT));
         Report report = new Report();
-        measure(report, "fsync", "sync_interval: always");
-        measure(report, "reference default", "");
+        MirrorScenarios mirrors = new MirrorScenarios(servers, selection);
+        if (cases.contains(Case.PUBLISH)) {
+            measure(report, "fsync", "sync_interval: always", cases);
+        }
+        if (cases.contains(Case.PUBLISH) || cases.contains(Case.READ)) {
+            measure(report, "reference default", "", cases);
+        }
+        if (cases.contains(Case.MIRROR)) {
+            mirrors.catchUp(report);
+        }
         report.print();
+        for (Side side : Side.values()) {
+            if (cases.contains(Case.RESUME)) {
+                mirrors.resume(side);
+            }
+            if (cases.contains(Case.SOURCES)) {
+                mirrors.idleSources(side);
+            }
+            if (cases.contains(Case.SCHEDULES)) {
+                mirrors.idleSchedules(side);
+            }
+        }
         return 0;
     }
 
-    private void measure(Report report, String label, String reference) throws IOException, InterruptedException {
+    private void measure(Report report, String label, String reference, List<Case> cases)
+            throws IOException, InterruptedException {
         try (ServerProcess ours = ServerProcess.start(servers.executable(Side.OURS), CONFIGURATION.formatted(""));
                 ServerProcess theirs =
                         ServerProcess.start(servers.executable(Side.REFERENCE), CONFIGURATION.formatted(reference))) {
-            // The CLI's own --create asks for features this version refuses.
             NatsBench.createStream(servers.cli(), ours.url());
             NatsBench.createStream(servers.cli(), theirs.url());
-            for (Scenario scenario : PUBLISH) {
+            for (Scenario scenario : cases.contains(Case.PUBLISH) ? PUBLISH : List.<Scenario>of()) {
                 int theirMessages = reference.isEmpty() ? scenario.messages() : scenario.syncedMessages();
                 for (int warmUp = 0; warmUp < scenario.warmUps(); warmUp++) {
                     run(ours, scenario, scenario.messages(), "w");
@@ -72,7 +107,7 @@ final class JetStreamCommand implements Callable<Integer> {
                 }
             }
             // Reading does not sync: measured once, where filling the reference takes seconds and not minutes.
-            if (reference.isEmpty()) {
+            if (reference.isEmpty() && cases.contains(Case.READ)) {
                 read(report, label, ours, theirs);
             }
         }
@@ -100,13 +135,14 @@ final class JetStreamCommand implements Callable<Integer> {
         Figures ignored = NatsBench.start(
                         servers.cli(),
                         server.url(),
-                        "js pub async bench.js --purge --batch 500 --size 256 --msgs 100000")
+                        "js pub async bench.js --purge --batch 500 --size 256 --msgs " + selection.scaled(100_000))
                 .await();
         System.err.printf("filled at %,.0f msg/s%n", ignored.rate());
     }
 
-    private Round run(ServerProcess server, Scenario scenario, int messages, String round)
+    private Round run(ServerProcess server, Scenario scenario, int fullSize, String round)
             throws IOException, InterruptedException {
+        int messages = selection.scaled(fullSize);
         NatsBench.removeConsumer(servers.cli(), server.url());
         long cpu = server.cpuNanos();
         Figures figures = NatsBench.start(

@@ -35,6 +35,9 @@ final class Report {
     }
 
     void print() {
+        if (scenarios.isEmpty()) {
+            return;
+        }
         System.out.printf(
                 "%n%-44s %12s %12s %6s %11s %11s %6s %9s %9s %6s%n",
                 "scenario (medians)",

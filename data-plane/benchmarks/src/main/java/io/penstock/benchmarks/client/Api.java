@@ -50,8 +50,21 @@ public final class Api {
 
     /** Asks once; an answer that is an error is an answer too. */
     public JsonNode ask(String subject, byte[] body) throws IOException, InterruptedException {
+        return request("$JS.API." + subject, body, LIMIT_SECONDS);
+    }
+
+    /** A request to any subject, for callers that repeat it: a missing node when no answer comes within a second. */
+    public JsonNode attempt(String subject, byte[] body) throws InterruptedException {
+        try {
+            return request(subject, body, 1);
+        } catch (IOException e) {
+            return JSON.missingNode();
+        }
+    }
+
+    private JsonNode request(String subject, byte[] body, long seconds) throws IOException, InterruptedException {
         CompletableFuture<byte[]> heard = new CompletableFuture<>();
-        connection.request("$JS.API." + subject, body, (status, answer) -> {
+        connection.request(subject, body, (status, answer) -> {
             if (status == 503 || answer == null) {
                 heard.completeExceptionally(new IOException("nobody answers " + subject));
             } else {
@@ -59,11 +72,11 @@ public final class Api {
             }
         });
         try {
-            return parse(heard.get(LIMIT_SECONDS, TimeUnit.SECONDS));
+            return parse(heard.get(seconds, TimeUnit.SECONDS));
         } catch (java.util.concurrent.ExecutionException e) {
             throw new IOException(e.getCause().getMessage(), e);
         } catch (java.util.concurrent.TimeoutException e) {
-            throw new IOException("no answer to " + subject + " in " + LIMIT_SECONDS + " s", e);
+            throw new IOException("no answer to " + subject + " in " + seconds + " s", e);
         }
     }
 
