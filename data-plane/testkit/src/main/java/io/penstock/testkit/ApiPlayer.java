@@ -29,6 +29,9 @@ public final class ApiPlayer implements AutoCloseable {
     private final List<String> answered = new ArrayList<>();
     private final Map<String, String> kept = new LinkedHashMap<>();
 
+    /** The name of every value that was kept, since a name may be given to several in turn. */
+    private final Map<String, String> names = new LinkedHashMap<>();
+
     private ApiPlayer(int port, String connect) {
         client = new WireClient(port);
         client.read(LIMIT);
@@ -64,8 +67,8 @@ public final class ApiPlayer implements AutoCloseable {
 
     private String normalise(String answer) {
         String text = answer;
-        for (Map.Entry<String, String> value : kept.entrySet()) {
-            text = text.replace(value.getValue(), "<" + value.getKey() + ">");
+        for (Map.Entry<String, String> name : names.entrySet()) {
+            text = text.replace(name.getKey(), "<" + name.getValue() + ">");
         }
         return Normaliser.normalise(text);
     }
@@ -154,6 +157,7 @@ public final class ApiPlayer implements AutoCloseable {
             Matcher matcher = pattern.matcher(answer);
             if (matcher.find()) {
                 kept.put(name, matcher.group(1));
+                names.putIfAbsent(matcher.group(1), name);
                 return List.of();
             }
         }

@@ -6,10 +6,12 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Takes out of an answer what differs between two servers that behave the same: times, random names, versions. */
 public final class Normaliser {
@@ -69,9 +71,12 @@ public final class Normaliser {
             return ordered;
         }
         if (node instanceof ArrayNode array) {
-            ArrayNode elements = JSON.createArrayNode();
-            array.forEach(element -> elements.add(sorted(element, "")));
-            return elements;
+            Stream<JsonNode> elements = array.valueStream().map(element -> sorted(element, ""));
+            // nats-server lists the states of a stream's sources in any order.
+            if (name.equals("sources") && array.path(0).has("active")) {
+                elements = elements.sorted(Comparator.comparing(JsonNode::toString));
+            }
+            return JSON.createArrayNode().addAll(elements.toList());
         }
         if (node.isTextual()) {
             return TextNode.valueOf(TIME.matcher(node.textValue()).replaceAll("<time>"));
