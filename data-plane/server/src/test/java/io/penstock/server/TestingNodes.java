@@ -57,6 +57,15 @@ final class TestingNodes implements AutoCloseable {
     /** Further lines of every node's file. */
     private String settings = "";
 
+    private String accountsInFile = """
+            accounts {
+              $SYS { users: [ { user: sys, password: sys } ] }
+              A { jetstream: enabled, users: [ { user: a, password: a } ] }
+              B { jetstream: enabled, users: [ { user: b, password: b } ] }
+            }
+            no_auth_user: a
+            """;
+
     /** What a command printed, and how it ended. */
     record Output(int code, String text) {}
 
@@ -90,6 +99,11 @@ final class TestingNodes implements AutoCloseable {
         settings = lines;
     }
 
+    /** Replaces the accounts of the nodes that start from now on. */
+    void accounts(String block) {
+        accountsInFile = block;
+    }
+
     /** Starts all; returns when clients can come to each of them. */
     void startAll() throws IOException {
         for (int i = 0; i < nodes.length; i++) {
@@ -109,14 +123,7 @@ final class TestingNodes implements AutoCloseable {
         Path home = Files.createDirectories(home(node));
         Path file = home.resolve("node.conf");
         String encryption = tls == null ? "" : tls.block();
-        String accounts = identities == null ? """
-                        accounts {
-                          $SYS { users: [ { user: sys, password: sys } ] }
-                          A { jetstream: enabled, users: [ { user: a, password: a } ] }
-                          B { jetstream: enabled, users: [ { user: b, password: b } ] }
-                        }
-                        no_auth_user: a
-                        """ : identities.configuration(home.resolve("jwt"));
+        String accounts = identities == null ? accountsInFile : identities.configuration(home.resolve("jwt"));
         String list = String.join(
                 ", ",
                 routes.stream().map(r -> "\"nats-route://127.0.0.1:" + r + "\"").toList());

@@ -1,0 +1,151 @@
+package io.penstock.server;
+
+import static io.penstock.server.TestingClient.numbers;
+import static io.penstock.server.TestingRelay.TO_OURS;
+import static io.penstock.server.TestingRelay.TO_REFERENCE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.nats.client.Message;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Mirrors and sources on three nodes, and with a real nats-server as the other end. */
+@Tag("wire")
+class MirrorsClusterWireTest {
+    @TempDir
+    private static Path directory;
+
+    private static TestingNodes nodes;
+
+    /** Connected to n0, which no test stops. */
+    private static TestingClient ours;
+
+    @BeforeAll
+    static void form() throws IOException, InterruptedException {
+        nodes = new TestingNodes(directory, 3, null, null);
+        nodes.startAll();
+        ours = TestingClient.connect(nodes.node(0), "a");
+    }
+
+    @AfterAll
+    static void stop() {
+        nodes.close();
+        ours.close();
+    }
+
+    @AfterEach
+    void noAssertionFailed() {
+        for (int node = 0; node < 3; node++) {
+            assertThat(nodes.node(node).log()).doesNotContain("AssertionError");
+        }
+    }
+
+    @Test
+    void aReplicatedMirrorStartsAtItsOriginsFirstSequence() throws Exception {
+        ours.stream("LATE", "'first_seq':5000001,'num_replicas':3");
+        ours.publish("LATE", 1, 1_000);
+
+        ours.stream("LATE_COPY", "'mirror':{'name':'LATE'},'num_replicas':3");
+
+        assertThat(ours.texts("LATE_COPY", 1_000)).isEqualTo(numbers(1, 1_000));
+        JsonNode state = ours.awaitMessages("LATE_COPY", 1_000).path("state");
+        assertThat(state.path("first_seq").asLong()).isEqualTo(5_000_001);
+        assertThat(state.path("num_deleted").asLong()).isZero();
+    }
+
+    /** Node n2 has the origin of one pair and the target of the other. */
+    @Test
+    void nothingIsLostOrDoubledWhenEitherEndIsKilled() throws Exception {
+        ours.stream("ORIGIN", on("c"));
+        ours.stream("MIRROR", "'mirror':{'name':'ORIGIN'}," + on("a"));
+        ours.stream("QUEUE", "'retention':'workqueue'," + on("a"));
+        ours.stream("HUB", "'sources':[{'name':'QUEUE'}]," + on("c"));
+        ours.publish("ORIGIN", 1, 2_000);
+        ours.publish("QUEUE", 1, 2_000);
+
+        nodes.kill(2);
+        ours.publish("QUEUE", 2_001, 4_000);
+        ours.await("STREAM.STATUS.MIRROR", "/mirror/stall_reason", "origin_unreachable");
+        assertThat(ours.ask("STREAM.INFO.QUEUE", "").at("/state/messages").asLong())
+                .isGreaterThanOrEqualTo(2_000);
+        nodes.start(2);
+        ours.awaitMessages("ORIGIN", 2_000);
+        ours.publish("ORIGIN", 2_001, 2_100);
+
+        assertThat(ours.texts("MIRROR", 2_100)).isEqualTo(numbers(1, 2_100));
+        assertThat(ours.texts("HUB", 4_000)).isEqualTo(numbers(1, 4_000));
+        ours.awaitMessages("QUEUE", 0);
+        ours.await("STREAM.STATUS.MIRROR", "/mirror/state", "current");
+    }
+
+    private static String on(String zone) {
+        return "'placement':{'tags':['az:" + zone + "']}";
+    }
+
+    @Test
+    void natsServerIsOriginAndTargetOfOurStreams() throws Exception {
+        Path home = directory.resolve("reference");
+        int leafPort = TestingPorts.free(1).getFirst();
+        String configuration = """
+                jetstream { store_dir: "%s", domain: real }
+                leafnodes { listen: "127.0.0.1:%d", compression: off }
+                """.formatted(home.resolve("store"), leafPort);
+        // The relay reaches one node, so our streams are placed there.
+        try (TestingNode server = TestingProgram.REFERENCE.start(home, configuration);
+                TestingClient real = TestingClient.connect(server, "a");
+                TestingRelay _ = new TestingRelay(
+                        leafPort, nodes.routePort(0), nodes.node(0).port("nats"))) {
+            copy("R", real, "'storage':'file'", ours, on("a"), TO_REFERENCE);
+            copy("O", ours, on("a"), real, "'storage':'file'", TO_OURS);
+        }
+    }
+
+    /** Mirrors a stream with a gap, and sources it together with a work queue that is longer than the ack window. */
+    private static void copy(
+            String name, TestingClient origin, String there, TestingClient target, String here, String external)
+            throws Exception {
+        String queue = name + "_QUEUE";
+        origin.stream(name, there);
+        origin.stream(queue, "'retention':'workqueue'," + there);
+        origin.publish(name, 0, 3);
+        origin.require("STREAM.MSG.DELETE." + name, "{'seq':1}");
+        origin.publish(queue, 1, 2_500);
+
+        target.stream(name + "_MIRROR", "'mirror':{'name':'%s',%s},%s".formatted(name, external, here));
+        target.stream(
+                name + "_MERGED",
+                "'sources':[{'name':'%s',%s},{'name':'%s',%s}],%s".formatted(name, external, queue, external, here));
+        target.awaitMessages(name + "_MIRROR", 3);
+        origin.publish(name, 4, 5);
+
+        assertThat(positions(target.read(name + "_MIRROR", 5))).isEqualTo(positions(origin.read(name, 5)));
+        List<Message> merged = target.read(name + "_MERGED", 2_505);
+        assertThat(textsOf(merged, name)).isEqualTo(numbers(1, 5));
+        assertThat(textsOf(merged, queue)).isEqualTo(numbers(1, 2_500));
+        origin.awaitMessages(queue, 0);
+        target.require("STREAM.DELETE." + name + "_MERGED", "");
+        origin.await("CONSUMER.NAMES." + queue, "/total", 0);
+    }
+
+    private static List<String> positions(List<Message> messages) {
+        return messages.stream()
+                .map(each -> each.metaData().streamSequence() + " "
+                        + each.metaData().timestamp() + " " + TestingClient.text(each))
+                .toList();
+    }
+
+    private static List<String> textsOf(List<Message> messages, String subject) {
+        return messages.stream()
+                .filter(each -> each.getSubject().equals(subject))
+                .map(TestingClient::text)
+                .toList();
+    }
+}
