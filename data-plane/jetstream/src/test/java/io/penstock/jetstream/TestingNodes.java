@@ -465,7 +465,14 @@ final class TestingNodes {
         StreamAssignment before = assignments.streams.get(name);
         long index = ++assignments.index;
         StreamAssignment next = new StreamAssignment(
-                "A", config, group, cluster.now(), before == null ? index : before.generation(), index, null, target);
+                "A",
+                config,
+                group,
+                before == null ? cluster.now() : before.created(),
+                before == null ? index : before.generation(),
+                index,
+                null,
+                target);
         assignments.streams.put(name, next);
         nodes.values().stream()
                 .flatMap(n -> n.views.stream())

@@ -40,4 +40,30 @@ class JetStreamMetricsWireTest {
                                     "penstock_account_memory_bytes\\{account=\".G\",budget=\"jetstream\"} [1-9]"));
         }
     }
+
+    @Test
+    void showsWhyAConsumerStallsAndBoundsTheConsumersOfAnAccount() throws Exception {
+        String configuration = "http: \"127.0.0.1:-1\"\njetstream { store_dir: \"%s\" }".formatted(directory);
+        try (TestingNode node = TestingProgram.OURS.start(directory, configuration);
+                TestingNode.Client client = node.connect("")) {
+            client.request("$JS.API.STREAM.CREATE.S", "{\"name\":\"S\",\"max_msgs\":1}");
+            client.request("$JS.API.STREAM.CREATE.M", "{\"name\":\"M\",\"mirror\":{\"name\":\"GONE\"}}");
+            client.request("S", "one");
+            client.request("S", "two");
+            for (int i = 100; i < 360; i++) {
+                client.request(
+                        "$JS.API.CONSUMER.CREATE.S.c" + i,
+                        "{\"stream_name\":\"S\",\"config\":{\"durable_name\":\"c" + i + "\"}}");
+            }
+            String metrics = node.get("metrics").body();
+            assertThat(metrics)
+                    .contains(
+                            "penstock_consumer_stalled{account=\"$G\",consumer=\"c100\",reason=\"nobody_pulling\",stream=\"S\"} 1",
+                            "penstock_consumer_pending_messages{account=\"$G\",consumer=\"c100\",stream=\"S\"} 1",
+                            "penstock_stream_discarded_messages_total{account=\"$G\",stream=\"S\"} 1",
+                            "penstock_stream_source_lag_seconds{account=\"$G\",stream=\"M\"} ");
+            assertThat(metrics.lines().filter(line -> line.startsWith("penstock_consumer_acks_total")))
+                    .hasSize(256);
+        }
+    }
 }

@@ -49,13 +49,6 @@ public final class ConsumerConfigRules {
      * @throws JsException when it breaks a rule
      */
     public ConsumerConfig check(ConsumerConfig given) {
-        ConsumerConfig config = checkRestored(given);
-        checkKey(config, ConsumerFeatures.checked(config).keyToken());
-        return config;
-    }
-
-    /** The same for a consumer of a backup. It may be older than the rules for {@code penstock.} metadata. */
-    public ConsumerConfig checkRestored(ConsumerConfig given) {
         ConsumerConfig config = defaults(given);
         names(config);
         replicas(config);
@@ -437,6 +430,19 @@ public final class ConsumerConfigRules {
             return "consumer metadata " + ConsumerFeatures.PREFIX + "*";
         }
         return c.priorityPolicy() == null ? null : "priority groups";
+    }
+
+    /**
+     * Checks the {@code penstock.} metadata of a request. That of a backup is not checked, as it may be older than these rules.
+     *
+     * @param existing the consumer's present configuration, or null
+     */
+    public void checkMetadata(ConsumerConfig config, ConsumerConfig existing) {
+        ConsumerFeatures.check(config, existing == null ? Map.of() : existing.metadata());
+        int token = ConsumerFeatures.of(config).keyToken();
+        if (existing == null || token != ConsumerFeatures.of(existing).keyToken()) {
+            checkKey(config, token);
+        }
     }
 
     /** Refuses a key token that no message of the consumer can have. */

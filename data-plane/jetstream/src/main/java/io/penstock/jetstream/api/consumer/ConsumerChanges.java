@@ -140,9 +140,8 @@ public final class ConsumerChanges {
         HostedAccount account = call.account();
         StreamConfig parent = ClusterViews.config(stream.group(), stream.machine());
         ConsumerTiers tiers = new ConsumerTiers(options, account, parent);
-        ConsumerConfig config =
-                new ConsumerConfigRules(options, tiers.limits(asked), parent, request.pedantic()).check(asked);
-        ConsumerConfigRules.checkRelease(config, stream.group().clusterUpToDate());
+        ConsumerConfigRules rules = new ConsumerConfigRules(options, tiers.limits(asked), parent, request.pedantic());
+        ConsumerConfig config = rules.check(asked);
         String id = name.isEmpty() ? freeName(stream, account.host().random()) : name;
         if (id.getBytes(StandardCharsets.UTF_8).length > StreamConfigRules.MAX_NAME) {
             throw JsError.CONSUMER_NAME_TOO_LONG.raise(StreamConfigRules.MAX_NAME);
@@ -151,6 +150,10 @@ public final class ConsumerChanges {
         ConsumerState existing = stream.machine().consumer(id);
         boolean unchanged =
                 existing != null && existing.config().equals(ConsumerRules.keepingPause(existing.config(), config));
+        if (!unchanged) {
+            rules.checkMetadata(config, existing == null ? null : existing.config());
+            ConsumerConfigRules.checkRelease(config, stream.group().clusterUpToDate());
+        }
         if (unchanged || !ConsumerFeatures.of(config).hasDeadLetters()) {
             admit(call, stream, id, config, action);
         } else {

@@ -59,8 +59,7 @@ final class LetterScan {
         }
         try {
             if (fill(stream.machine().store())) {
-                LetterPage page =
-                        new LetterPage(LetterService.created(stream), last, upTo, scanned, skipped, bytes, letters);
+                LetterPage page = new LetterPage(stream.identity(), last, upTo, scanned, skipped, bytes, letters);
                 reply.accept(LetterReply.ok(page.encode()));
             }
         } catch (StorageException e) {

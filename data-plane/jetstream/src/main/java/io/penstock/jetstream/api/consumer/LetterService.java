@@ -38,7 +38,8 @@ public final class LetterService {
             return false;
         }
         StreamLeader stream = call.account().stream(name);
-        if (stream == null) {
+        // A stream that rests for a move may already be changing in its new group.
+        if (stream == null || stream.held()) {
             return true;
         }
         Consumer<LetterReply> reply =
@@ -68,13 +69,8 @@ public final class LetterService {
         return true;
     }
 
-    /** Tells the lives of a stream apart. One in memory uses its sequences again after a restart. */
-    static long created(StreamLeader stream) {
-        return stream.machine().created() + (stream.machine().isVolatile() ? stream.since() : 0);
-    }
-
     private static boolean isMeant(StreamLeader stream, Selection selection, Consumer<LetterReply> reply) {
-        if (selection.created() == 0 || selection.created() == created(stream)) {
+        if (selection.identity().isEmpty() || selection.identity().equals(stream.identity())) {
             return true;
         }
         String error = "stream " + stream.name() + " has been made anew since the redrive began";

@@ -118,7 +118,7 @@ public final class RedriveRequests {
         }
         List<Long> sequences = request.all() ? List.of() : List.copyOf(new TreeSet<>(request.sequences()));
         String filter = source.subjectTransform() == null ? subject : ">";
-        return new Selection(source.name(), 0, filter, request.all() ? 0 : sequences.getLast(), sequences);
+        return new Selection(source.name(), "", filter, request.all() ? 0 : sequences.getLast(), sequences);
     }
 
     private static void checkIdle(ConsumerState consumer) {
@@ -207,7 +207,7 @@ public final class RedriveRequests {
             LetterPage page = reply.isOk() ? LetterPage.decode(reply.body()) : null;
             if (page != null) {
                 selection = new Selection(
-                        selection.stream(), page.created(), selection.filter(), page.last(), selection.sequences());
+                        selection.stream(), page.identity(), selection.filter(), page.last(), selection.sequences());
                 matched += page.letters().size();
                 bytes += page.bytes();
                 skipped += page.skipped();

@@ -129,7 +129,7 @@ public final class BackupRequests {
         long most = config.storage() == StorageType.MEMORY ? limits.memoryBytes() : limits.storageBytes();
         ConsumerConfigRules rules = new ConsumerConfigRules(options, limits, config, false);
         UnaryOperator<ConsumerConfig> check = given -> {
-            ConsumerConfig consumer = rules.checkRestored(given);
+            ConsumerConfig consumer = rules.check(given);
             ConsumerConfigRules.checkRelease(consumer, clusterUpToDate);
             DeadLetterRights.checkSubject(call.origin(), account.name(), consumer);
             return consumer;

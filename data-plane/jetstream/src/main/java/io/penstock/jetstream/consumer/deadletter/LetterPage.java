@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 /**
  * Some of a consumer's dead letters.
  *
- * @param created the stream's value for {@link Selection#created}
+ * @param identity the stream's
  * @param last the highest sequence that the selection covers
  * @param upTo the last sequence that was looked at; {@code last} on the last page
  * @param scanned how many messages were looked at
@@ -18,7 +18,7 @@ import java.util.stream.Stream;
  * @param letters each with its sequence in this stream as its key
  */
 public record LetterPage(
-        long created, long last, long upTo, long scanned, long skipped, long bytes, List<RedrivenMessage> letters) {
+        String identity, long last, long upTo, long scanned, long skipped, long bytes, List<RedrivenMessage> letters) {
     public boolean isLast() {
         return upTo >= last;
     }
@@ -28,7 +28,7 @@ public record LetterPage(
     }
 
     public byte[] encode() {
-        ByteWriter out = new ByteWriter(256).varint(created).varint(last).varint(upTo);
+        ByteWriter out = new ByteWriter(256).text(identity).varint(last).varint(upTo);
         out.varint(scanned).varint(skipped).varint(bytes).varint(letters.size());
         letters.forEach(letter -> letter.write(out));
         return out.toBytes();
@@ -37,7 +37,7 @@ public record LetterPage(
     public static LetterPage decode(byte[] body) {
         ByteReader in = new ByteReader(body);
         return new LetterPage(
-                in.varint(),
+                in.text(),
                 in.varint(),
                 in.varint(),
                 in.varint(),

@@ -7,7 +7,10 @@ import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.JsException;
 import java.util.Locale;
-import java.util.TreeSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
 /**
@@ -26,33 +29,46 @@ public record ConsumerFeatures(String deadLetterSubject, int keyToken) {
     private static final int MOST_SUBJECT_BYTES = 1_024;
     private static final Pattern DIGITS = Pattern.compile("[0-9]{1,9}");
 
-    /** The features of a stored consumer. An earlier release stored any metadata; if that is not valid, none is on. */
+    /** The features of a stored consumer. An earlier release stored any metadata; what is not valid is off. */
     public static ConsumerFeatures of(ConsumerConfig config) {
-        if (!config.metadata().containsKey(DEAD_LETTER_SUBJECT)
-                && !config.metadata().containsKey(KEY_TOKEN)) {
+        String subject = config.metadata().get(DEAD_LETTER_SUBJECT);
+        String token = config.metadata().get(KEY_TOKEN);
+        if (subject == null && token == null) {
             return NONE;
         }
+        return new ConsumerFeatures(
+                subject == null ? "" : orElse(() -> subject(subject.strip(), config), ""),
+                token == null ? 0 : orElse(() -> token(token.strip(), config), 0));
+    }
+
+    private static <T> T orElse(Supplier<T> value, T off) {
         try {
-            return checked(config);
+            return value.get();
         } catch (JsException e) {
-            return NONE;
+            return off;
         }
     }
 
-    /** @throws JsException when the metadata is not valid, or does not fit the rest of the configuration */
-    public static ConsumerFeatures checked(ConsumerConfig config) {
-        for (String key : new TreeSet<>(config.metadata().keySet())) {
-            boolean ours = key.strip().toLowerCase(Locale.ROOT).startsWith(PREFIX);
-            if (ours && !key.equals(DEAD_LETTER_SUBJECT) && !key.equals(KEY_TOKEN)) {
-                throw invalid(
-                        "\"" + key + "\" is not known; the keys are " + DEAD_LETTER_SUBJECT + " and " + KEY_TOKEN);
+    /**
+     * Checks the {@code penstock.} metadata that a request adds or changes.
+     *
+     * @param stored the consumer's present metadata, which stays acceptable as it is
+     * @throws JsException when it is not valid, or does not fit the rest of the configuration
+     */
+    public static void check(ConsumerConfig config, Map<String, String> stored) {
+        new TreeMap<>(config.metadata()).forEach((key, value) -> {
+            if (Objects.equals(value, stored.get(key))
+                    || !key.strip().toLowerCase(Locale.ROOT).startsWith(PREFIX)) {
+                return;
             }
-        }
-        String subject = config.metadata().get(DEAD_LETTER_SUBJECT);
-        String token = config.metadata().get(KEY_TOKEN);
-        return new ConsumerFeatures(
-                subject == null ? "" : subject(subject.strip(), config),
-                token == null ? 0 : token(token.strip(), config));
+            switch (key) {
+                case DEAD_LETTER_SUBJECT -> subject(value.strip(), config);
+                case KEY_TOKEN -> token(value.strip(), config);
+                default ->
+                    throw invalid(
+                            "\"" + key + "\" is not known; the keys are " + DEAD_LETTER_SUBJECT + " and " + KEY_TOKEN);
+            }
+        });
     }
 
     private static String subject(String subject, ConsumerConfig config) {

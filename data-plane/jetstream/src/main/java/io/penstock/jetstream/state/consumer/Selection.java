@@ -8,27 +8,27 @@ import java.util.List;
 /**
  * Which messages of a dead-letter stream a redrive looks at.
  *
- * @param created when that stream was created; 0 until it is known
+ * @param identity tells that stream from a later one of its name; empty until it is known
  * @param filter the subject under which it stores the dead letters, or a wildcard
- * @param last the stream's last sequence when the redrive was asked for
+ * @param last the highest of the sequences, or the stream's last when the redrive was asked for; 0 until that is known
  * @param sequences rising; empty for all that match the filter
  */
-public record Selection(String stream, long created, String filter, long last, List<Long> sequences) {
+public record Selection(String stream, String identity, String filter, long last, List<Long> sequences) {
     public Selection {
         sequences = List.copyOf(sequences);
     }
 
     public Selection of(List<Long> only) {
-        return new Selection(stream, created, filter, last, only);
+        return new Selection(stream, identity, filter, last, only);
     }
 
     public void write(ByteWriter out) {
-        out.text(stream).varint(created).text(filter).varint(last);
+        out.text(stream).text(identity).text(filter).varint(last);
         writeSequences(out, sequences);
     }
 
     public static Selection read(ByteReader in) {
-        return new Selection(in.text(), in.varint(), in.text(), in.varint(), readSequences(in));
+        return new Selection(in.text(), in.text(), in.text(), in.varint(), readSequences(in));
     }
 
     public static void writeSequences(ByteWriter out, List<Long> sequences) {
