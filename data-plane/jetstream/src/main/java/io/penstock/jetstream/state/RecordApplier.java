@@ -1,8 +1,8 @@
 package io.penstock.jetstream.state;
 
 import io.penstock.jetstream.state.ApplyResult.Status;
-import io.penstock.jetstream.state.consumer.Receipts;
-import io.penstock.jetstream.state.consumer.Ticket;
+import io.penstock.jetstream.state.consumer.ProducerSequence;
+import io.penstock.jetstream.state.consumer.ProducerSequences;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.jetstream.ConsumerAction;
@@ -89,15 +89,15 @@ public final class RecordApplier {
     }
 
     private PublishResult publishOnce(StreamMachine stream, long now, ByteReader in) {
-        Ticket ticket = Ticket.read(in);
-        Receipts receipts = stream.features().receipts();
+        ProducerSequence produced = ProducerSequence.read(in);
+        ProducerSequences producers = stream.features().producers();
         published.clear();
-        switch (receipts.check(ticket)) {
+        switch (producers.check(produced)) {
             case STORED_BEFORE -> published.duplicate = true;
             case OUT_OF_ORDER -> published.refuse(JsError.STREAM_WRONG_LAST_SEQUENCE_CONSTANT.of());
             case NEW -> {
                 if (publish(stream, false, now, in).error == null) {
-                    receipts.note(ticket, now);
+                    producers.note(produced, now);
                     stream.messages().touched();
                 }
             }

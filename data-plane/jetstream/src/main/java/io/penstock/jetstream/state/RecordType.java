@@ -72,7 +72,7 @@ public enum RecordType {
     SOURCE_RESET(30),
     /** Fires schedules, or sets when they are due. Body: see {@link ScheduleRecord}. */
     SCHEDULED(31),
-    /** Stores a message unless its sender's ticket was stored before. Body: ticket, then as {@link #PUBLISH_V2}. */
+    /** Stores a message unless its producer sequence was stored before. Body: producer sequence, then as {@link #PUBLISH_V2}. */
     PUBLISH_ONCE(40);
 
     private static final RecordType[] BY_CODE = new RecordType[64];

@@ -8,7 +8,7 @@ import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.PublishResult;
 import io.penstock.jetstream.state.RecordType;
-import io.penstock.jetstream.state.consumer.Ticket;
+import io.penstock.jetstream.state.consumer.ProducerSequence;
 import io.penstock.jetstream.state.header.HeaderEdits;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.schedule.Schedule;
@@ -105,9 +105,9 @@ final class PublishPipeline {
     }
 
     /** See {@link StreamLeader#storeOnce}. */
-    void storeOnce(Ticket ticket, String subject, byte[] headers, byte[] payload, Consumer<ApiError> done) {
+    void storeOnce(ProducerSequence produced, String subject, byte[] headers, byte[] payload, Consumer<ApiError> done) {
         ByteWriter out = new ByteWriter(64 + subject.length() + headers.length + payload.length);
-        ticket.write(out.u8(RecordType.PUBLISH_ONCE.code()).varint(writer.id()));
+        produced.write(out.u8(RecordType.PUBLISH_ONCE.code()).varint(writer.id()));
         byte[] record = out.latin(subject)
                 .block(headers)
                 .raw(payload, 0, payload.length)

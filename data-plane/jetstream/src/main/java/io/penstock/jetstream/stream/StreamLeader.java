@@ -16,7 +16,7 @@ import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamEvents;
 import io.penstock.jetstream.state.StreamMachine;
 import io.penstock.jetstream.state.consumer.ConsumerState;
-import io.penstock.jetstream.state.consumer.Ticket;
+import io.penstock.jetstream.state.consumer.ProducerSequence;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.stream.usage.StreamUsage;
 import io.penstock.protocol.binary.ByteReader;
@@ -121,13 +121,14 @@ public final class StreamLeader implements StreamEvents {
     }
 
     /**
-     * Stores a message unless its ticket was stored before. Calls keep their order.
+     * Stores a message unless its producer sequence was stored before. Calls keep their order.
      *
      * @param done gets null once the message is stored and synced, or why it was refused. It is not called when the outcome
      *     is unknown or the stream has moved, and may be called before this returns
      */
-    public void storeOnce(Ticket ticket, String subject, byte[] headers, byte[] payload, Consumer<ApiError> done) {
-        publishes.storeOnce(ticket, subject, headers, payload, done);
+    public void storeOnce(
+            ProducerSequence produced, String subject, byte[] headers, byte[] payload, Consumer<ApiError> done) {
+        publishes.storeOnce(produced, subject, headers, payload, done);
     }
 
     /** Runs a request once this node holds the lease, or once another node leads. */

@@ -34,7 +34,7 @@ class ConsumerEntryTest {
     }
 
     @Test
-    void carriesHeldMessagesDeadLettersAndRedrivenMessagesButNoRedriveAndNoSender() throws ArchiveException {
+    void carriesHeldMessagesDeadLettersAndRedrivenMessagesButNoRedriveAndNoProducer() throws ArchiveException {
         ConsumerState before = new ConsumerState(1, "C", NOW, CONFIG);
         before.startAt(1);
         before.deliver(1, NOW, NOW);
@@ -42,7 +42,7 @@ class ConsumerEntryTest {
         before.deliver(3, NOW, NOW);
         before.hold(4);
         before.deliverHeld(2, NOW, NOW);
-        apply(before, DeadLetterOps.sender(7));
+        apply(before, DeadLetterOps.producer(7));
         apply(before, DeadLetterOps.giveUp(3, DeadLetter.Reason.TERMINATED, "größer"));
         apply(
                 before,
@@ -63,7 +63,7 @@ class ConsumerEntryTest {
         assertThat(after.deadLetters().waiting())
                 .containsExactly(new DeadLetter(1, 3, DeadLetter.Reason.TERMINATED, "größer"));
         assertThat(after.redriven(key)).usingRecursiveComparison().isEqualTo(redriven);
-        assertThat(after.deadLetters().sender()).isZero();
+        assertThat(after.deadLetters().producer()).isZero();
         assertThat(after.deadLetters().redrive()).isNull();
     }
 }

@@ -97,7 +97,7 @@ public final class LetterService {
         for (int i = 0; i < errors.length; i++) {
             int index = i;
             LetterRequest.Message message = store.messages().get(i);
-            stream.storeOnce(store.ticket(i), subject, message.headers(), message.payload(), error -> {
+            stream.storeOnce(store.sequenceOf(i), subject, message.headers(), message.payload(), error -> {
                 errors[index] = error;
                 if (--open[0] == 0) {
                     int stored = (int)

@@ -43,10 +43,10 @@ public final class DeadLetterWork {
 
     /** Begins a redrive; none may be running. */
     public void beginRedrive(Selection selection, String subject, long rate, long total) {
-        long sends = LetterSender.newSender(context, progress.live());
+        long producer = LetterSender.newProducer(context, progress.live());
         redrive.stop();
         progress.write(DeadLetterOps.redrive(
-                new Redrive(selection, subject, rate, context.loop().now(), total, sends)));
+                new Redrive(selection, subject, rate, context.loop().now(), total, producer)));
     }
 
     /** The redrive must be running. */

@@ -1,7 +1,7 @@
 package io.penstock.jetstream.consumer.deadletter;
 
+import io.penstock.jetstream.state.consumer.ProducerSequence;
 import io.penstock.jetstream.state.consumer.Selection;
-import io.penstock.jetstream.state.consumer.Ticket;
 import io.penstock.protocol.SubjectFilter;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
@@ -18,19 +18,20 @@ public sealed interface LetterRequest {
 
     void write(ByteWriter out);
 
-    /** @param number of its {@link Ticket} */
+    /** @param number of its {@link ProducerSequence} */
     record Message(long number, byte[] headers, byte[] payload) {}
 
     /** Stores messages in order, each once. The reply holds how many of the first are stored. */
-    record Store(long sender, String subject, List<Message> messages) implements LetterRequest {
+    record Store(long producer, String subject, List<Message> messages) implements LetterRequest {
         @Override
         public void write(ByteWriter out) {
-            out.u8('S').int64(sender).text(subject).varint(messages.size());
+            out.u8('S').int64(producer).text(subject).varint(messages.size());
             messages.forEach(m -> out.varint(m.number).block(m.headers).block(m.payload));
         }
 
-        public Ticket ticket(int index) {
-            return new Ticket(sender, messages.get(index).number, index == 0 ? 0 : messages.get(index - 1).number);
+        public ProducerSequence sequenceOf(int index) {
+            return new ProducerSequence(
+                    producer, messages.get(index).number, index == 0 ? 0 : messages.get(index - 1).number);
         }
     }
 

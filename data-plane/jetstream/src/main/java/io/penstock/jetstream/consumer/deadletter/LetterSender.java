@@ -39,8 +39,8 @@ final class LetterSender {
         this.steps = new Steps(context, progress, this::step);
     }
 
-    /** A sender for {@link Ticket tickets} that no other consumer or redrive has. */
-    static long newSender(ConsumerContext context, ConsumerState consumer) {
+    /** A producer id that no other consumer or redrive has. */
+    static long newProducer(ConsumerContext context, ConsumerState consumer) {
         long ofNames = (long) context.streamName().hashCode() << Integer.SIZE
                 ^ consumer.name().hashCode();
         return (context.group().random().nextLong() ^ ofNames ^ context.loop().now()) | 1;
@@ -48,8 +48,8 @@ final class LetterSender {
 
     void wake() {
         if (!steps.busy() && !letters().waiting().isEmpty()) {
-            if (letters().sender() == 0) {
-                progress.write(DeadLetterOps.sender(newSender(context, progress.live())));
+            if (letters().producer() == 0) {
+                progress.write(DeadLetterOps.producer(newProducer(context, progress.live())));
             }
             logged = letters().lastNumber();
             steps.next();
@@ -122,7 +122,7 @@ final class LetterSender {
             settle(due.getFirst().number(), DeadLetter.Outcome.KEPT);
             return;
         }
-        steps.ask(target, new LetterRequest.Store(letters().sender(), subject, batch), reply -> {
+        steps.ask(target, new LetterRequest.Store(letters().producer(), subject, batch), reply -> {
             if (reply.stored() > 0) {
                 settle(batch.get(reply.stored() - 1).number(), DeadLetter.Outcome.STORED);
             } else {

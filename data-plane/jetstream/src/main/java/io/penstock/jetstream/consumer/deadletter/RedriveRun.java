@@ -154,7 +154,7 @@ final class RedriveRun {
             List<LetterRequest.Message> batch = page.letters().stream()
                     .map(letter -> new LetterRequest.Message(letter.key(), letter.headers(), letter.payload()))
                     .toList();
-            steps.ask(target.name(), new LetterRequest.Store(redrive().sender(), subject, batch), reply -> {
+            steps.ask(target.name(), new LetterRequest.Store(redrive().producer(), subject, batch), reply -> {
                 if (reply.stored() > 0) {
                     advance(state().handOver(reply.stored()));
                 } else {

@@ -13,8 +13,8 @@ import java.util.function.LongConsumer;
 public final class DeadLetterOps {
     /** A pending message becomes a waiting dead letter; sequence, reason, detail. */
     private static final int GIVE_UP = 10;
-    /** The sender of the dead letters' tickets. */
-    private static final int SENDER = 11;
+    /** The producer id of the dead letters. */
+    private static final int PRODUCER = 11;
     /** The dead letters up to a number wait no more; number, outcome. */
     private static final int SETTLE = 12;
     /** A redrive begins. */
@@ -33,8 +33,8 @@ public final class DeadLetterOps {
                 .toBytes();
     }
 
-    public static byte[] sender(long sender) {
-        return new ByteWriter(9).u8(SENDER).int64(sender).toBytes();
+    public static byte[] producer(long producer) {
+        return new ByteWriter(9).u8(PRODUCER).int64(producer).toBytes();
     }
 
     public static byte[] settle(long number, DeadLetter.Outcome outcome) {
@@ -63,7 +63,7 @@ public final class DeadLetterOps {
     public static void apply(ConsumerState consumer, int op, ByteReader in, LongConsumer done) {
         switch (op) {
             case GIVE_UP -> consumer.giveUp(in.varint(), DeadLetter.Reason.values()[in.u8()], in.text());
-            case SENDER -> consumer.ownDeadLetters().sender(in.int64());
+            case PRODUCER -> consumer.ownDeadLetters().producer(in.int64());
             case SETTLE -> settle(consumer, in.varint(), DeadLetter.Outcome.values()[in.u8()], done);
             case REDRIVE -> consumer.ownDeadLetters().begin(Redrive.read(in));
             case ADVANCE -> {

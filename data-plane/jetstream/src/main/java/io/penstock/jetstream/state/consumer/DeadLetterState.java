@@ -13,8 +13,8 @@ public final class DeadLetterState {
     private final SortedPages<Long, DeadLetter> waiting;
     private final SortedPages<Long, RedrivenMessage> redriven;
 
-    /** Of the dead letters' {@link Ticket tickets}; 0 until the first is sent. A restored consumer gets another. */
-    private long sender;
+    /** The dead letters' producer id; 0 until the first is sent. A restored consumer gets another. */
+    private long producer;
 
     private long lastNumber;
     private long lastKey = RedrivenMessage.FIRST_KEY;
@@ -34,7 +34,7 @@ public final class DeadLetterState {
     DeadLetterState(DeadLetterState other) {
         waiting = other.waiting.copy();
         redriven = other.redriven.copy();
-        sender = other.sender;
+        producer = other.producer;
         lastNumber = other.lastNumber;
         lastKey = other.lastKey;
         stored = other.stored;
@@ -46,8 +46,8 @@ public final class DeadLetterState {
         progress = other.progress;
     }
 
-    void sender(long chosen) {
-        sender = chosen;
+    void producer(long chosen) {
+        producer = chosen;
     }
 
     void add(long sequence, DeadLetter.Reason reason, String detail) {
@@ -117,8 +117,8 @@ public final class DeadLetterState {
         return redrivenBytes;
     }
 
-    public long sender() {
-        return sender;
+    public long producer() {
+        return producer;
     }
 
     public long lastNumber() {
@@ -170,7 +170,7 @@ public final class DeadLetterState {
     }
 
     void encode(ByteWriter out) {
-        out.int64(sender)
+        out.int64(producer)
                 .varint(lastNumber)
                 .varint(lastKey)
                 .varint(stored)
@@ -189,7 +189,7 @@ public final class DeadLetterState {
 
     static DeadLetterState decode(ByteReader in) {
         DeadLetterState state = new DeadLetterState();
-        state.sender = in.int64();
+        state.producer = in.int64();
         state.lastNumber = in.varint();
         state.lastKey = in.varint();
         state.stored = in.varint();

@@ -10,9 +10,9 @@ import java.util.List;
  * @param subject where the messages are published again; empty when they go to the consumer
  * @param rate messages a second, 0 for no limit
  * @param total how many dead letters were counted at the start
- * @param sender of its {@link Ticket tickets}
+ * @param producer the id under which it stores messages
  */
-public record Redrive(Selection selection, String subject, long rate, long startedAt, long total, long sender) {
+public record Redrive(Selection selection, String subject, long rate, long startedAt, long total, long producer) {
     /** The order is part of the log's format. */
     public enum State {
         RUNNING,
@@ -89,7 +89,7 @@ public record Redrive(Selection selection, String subject, long rate, long start
 
     /** What is worth keeping once it has ended. */
     Redrive ended() {
-        return new Redrive(selection.of(List.of()), subject, rate, startedAt, total, sender);
+        return new Redrive(selection.of(List.of()), subject, rate, startedAt, total, producer);
     }
 
     long memoryBytes() {
@@ -101,7 +101,7 @@ public record Redrive(Selection selection, String subject, long rate, long start
 
     void write(ByteWriter out) {
         selection.write(out);
-        out.text(subject).varint(rate).varint(startedAt).varint(total).int64(sender);
+        out.text(subject).varint(rate).varint(startedAt).varint(total).int64(producer);
     }
 
     static Redrive read(ByteReader in) {
