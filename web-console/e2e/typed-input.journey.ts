@@ -39,7 +39,6 @@ test('the form offers what can work, and shows the refusal of the dry run', asyn
     '1',
     '3, one a zone',
   ]);
-  await expect(page.getByText(/mirror/i)).toHaveCount(0);
   await page.getByLabel('Name').fill('BIG');
   await page.getByLabel('Subjects').fill('big.>,');
   await page.getByLabel('Size', { exact: true }).fill('15 TB');

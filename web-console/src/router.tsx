@@ -1,6 +1,7 @@
 import { createRoute, createRouter, lazyRouteComponent, type RouterHistory } from '@tanstack/react-router';
 import { orgRoutes, staffRoutes } from './billing-routes';
 import { root } from './root-route';
+import type { DeadLetterFilter } from './lib/dead-letters';
 import { nameToSegment, segmentToName } from './lib/route-names';
 
 export interface Crumb {
@@ -142,7 +143,7 @@ const streamCreate = createRoute({
 });
 
 export interface StreamSearch {
-  tab?: 'consumers' | 'subjects' | 'config' | 'history';
+  tab?: 'consumers' | 'subjects' | 'schedules' | 'counters' | 'sharing' | 'config' | 'history';
   from?: 'first' | 'sequence';
   seq?: string;
   /** The sequence of the message in the viewer. */
@@ -164,7 +165,7 @@ const streamDetail = createRoute({
   getParentRoute: () => stream,
   path: '/',
   validateSearch: (search: Record<string, unknown>): StreamSearch => ({
-    ...(['consumers', 'subjects', 'config', 'history'].includes(String(search.tab))
+    ...(['consumers', 'subjects', 'schedules', 'counters', 'sharing', 'config', 'history'].includes(String(search.tab))
       ? { tab: search.tab as NonNullable<StreamSearch['tab']> }
       : {}),
     ...(search.from === 'first' || search.from === 'sequence' ? { from: search.from } : {}),
@@ -212,6 +213,17 @@ const consumerDetail = createRoute({
   component: lazyRouteComponent(() => import('./pages/consumers/ConsumerPage'), 'ConsumerPage'),
 });
 
+const deadLetters = createRoute({
+  getParentRoute: () => account,
+  path: '/dead-letters',
+  staticData: { crumb: { text: 'Dead letters' } },
+  validateSearch: (search: Record<string, unknown>): DeadLetterFilter => ({
+    ...(search.stream !== undefined && search.consumer !== undefined ? { stream: String(search.stream), consumer: String(search.consumer) } : {}),
+    ...(search.reason === 'max_deliver' || search.reason === 'terminated' ? { reason: search.reason } : {}),
+  }),
+  component: lazyRouteComponent(() => import('./pages/dead-letters/DeadLettersPage'), 'DeadLettersPage'),
+});
+
 /** A tab of the address, where it is one of those the page has. */
 function tabSearch<const T extends string>(...tabs: readonly T[]) {
   return (search: Record<string, unknown>): { tab?: T } => {
@@ -240,7 +252,7 @@ const sharing = createRoute({
   getParentRoute: () => account,
   path: '/sharing',
   staticData: { crumb: { text: 'Sharing' } },
-  validateSearch: tabSearch('imports', 'offers'),
+  validateSearch: tabSearch('imports', 'offers', 'streams'),
   component: lazyRouteComponent(() => import('./pages/sharing/SharingPage'), 'SharingPage'),
 });
 
@@ -341,6 +353,7 @@ const routeTree = root.addChildren([
     ]),
     kv.addChildren([kvList, kvCreate, kvBucket.addChildren([kvDetail, kvEdit])]),
     objects.addChildren([objectList, objectCreate, objectBucket.addChildren([objectDetail, objectEdit])]),
+    deadLetters,
     sharing,
     members,
     serviceAccounts,

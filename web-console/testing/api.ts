@@ -4,8 +4,11 @@ import { AccountRoutes } from './account-routes';
 import { BillingRoutes } from './billing-routes';
 import { clusterOf } from './cluster-routes';
 import { BucketRoutes } from './bucket-routes';
+import { DeadLetterRoutes } from './dead-letter-routes';
+import { streamOffers, streamShares } from './mirror-routes';
 import { OrgRoutes } from './org-routes';
 import { SharingRoutes } from './sharing-routes';
+import { passwordReset, signUp } from './signup-routes';
 import { StaffRoutes } from './staff-routes';
 import { StreamRoutes } from './stream-routes';
 import type { Account } from '../src/api/types';
@@ -95,9 +98,9 @@ export class TestingApi {
   private route(call: Call): Answer {
     const [root, kind] = call.parts;
     if (root === 'auth') return this.auth(call);
-    if (kind === 'signup') return this.signup(call);
+    if (kind === 'signup') return signUp(this.state, call);
     if (kind === 'invitations' && call.parts[2] === 'preview') return this.people.invitation(call);
-    if (kind === 'password-reset') return this.passwordReset(call);
+    if (kind === 'password-reset') return passwordReset(call);
     if (!this.state.session) throw new Refusal(401, 'unauthenticated', 'There is no session. Sign in first.');
     if (call.method !== 'GET' && call.headers.get('x-csrf-token') !== CSRF) {
       throw new Refusal(403, 'csrf_failed', 'X-CSRF-Token is missing or not that of the session.');
@@ -134,6 +137,8 @@ export class TestingApi {
         return this.people.token(call, call.parts[2], call.parts[4]);
       case 'exports':
         return this.sharing.export(call);
+      case 'stream-shares':
+        return streamShares(this.state, call);
       case 'shares':
         return this.sharing.share(call);
       case 'imports':
@@ -149,35 +154,6 @@ export class TestingApi {
       return [200, { redirect: '/signed-out' }];
     }
     throw new Refusal(404, 'not_found', 'The testing API signs in by GET /auth/login only.');
-  }
-
-  private passwordReset(call: Call): Answer {
-    if (!call.parts[2]) return [202, { email: String(call.body.email) }];
-    throw new Refusal(409, 'state_conflict', 'The link was used, replaced by a newer one, or is too old. Ask for a new one.');
-  }
-
-  private signup(call: Call): Answer {
-    const [, , id, act] = call.parts;
-    const after = (ms: number) => iso(this.state.now() + ms);
-    if (!id) {
-      const email = String(call.body.email);
-      const signup = newId('sup');
-      this.state.signups.set(signup, { email, code: '419072', token: `token-of-${signup}-padding` });
-      if (call.body.organization_name) this.state.orgName = String(call.body.organization_name);
-      return [202, { signup_id: signup, email, resend_after: after(60_000), expires_at: after(86_400_000) }];
-    }
-    if (id === 'verify-link') {
-      const known = [...this.state.signups.values()].some((entry) => entry.token === call.body.token);
-      if (!known) throw new Refusal(410, 'invalid_request', 'This link has been used or has ended.');
-      return [200, { login_url: '/auth/login?redirect=%2F' }];
-    }
-    const signup = this.state.signups.get(id);
-    if (!signup) throw new Refusal(404, 'not_found', 'No such sign-up.');
-    if (act === 'resend') return [202, { signup_id: id, email: signup.email, resend_after: after(60_000), expires_at: after(86_400_000) }];
-    if (String(call.body.code).replace(/\s/g, '') !== signup.code) {
-      throw new Refusal(422, 'validation_failed', 'The code does not match. 4 more tries, then a new code is needed.');
-    }
-    return [200, { login_url: '/auth/login?redirect=%2F' }];
   }
 
   private me(): unknown {
@@ -262,6 +238,14 @@ export class TestingApi {
         return this.sharing.offers(call);
       case 'imports':
         return this.sharing.imports(call);
+      case 'stream-shares':
+        return streamShares(this.state, call);
+      case 'stream-offers':
+        return streamOffers(this.state, call);
+      case 'dead-letters':
+        return new DeadLetterRoutes(this.state).letters(call);
+      case 'dead-letter-consumers':
+        return new DeadLetterRoutes(this.state).consumers();
       case 'revocations':
         return this.sharing.revocations(call);
       case 'cluster':

@@ -1,7 +1,7 @@
 import { type AccessState, emptyAccess } from './access-state';
 import { type BillingState, emptyBilling } from './billing-state';
 import { IDS, iso } from './ids';
-import type { AuditEvent, Consumer, Issuance, Message, SigningKeyGroup, Stream, User } from '../src/api/types';
+import type { AuditEvent, Consumer, DeadLetter, Issuance, Message, PendingMessage, Schedule, SigningKeyGroup, Stream, StreamOffer, StreamShare, User } from '../src/api/types';
 
 /** The whole state of a testing API; plain data, so that a test can bend any of it. */
 export interface TestingState {
@@ -19,6 +19,10 @@ export interface TestingState {
   streams: Map<string, TestingStream>;
   /** Deleted ones that can be restored, by name. */
   deletedStreams: Map<string, { entry: TestingStream; at: number }>;
+  /** Oldest first. */
+  deadLetters: DeadLetter[];
+  streamShares: StreamShare[];
+  streamOffers: StreamOffer[];
   groups: SigningKeyGroup[];
   users: User[];
   issuances: Issuance[];
@@ -41,6 +45,10 @@ export interface TestingStream {
   /** Messages and bytes told by the API where they are more than what is held here. */
   told?: { messages: number; bytes: number };
   consumers: Map<string, Consumer>;
+  /** Of each consumer that has messages out for ack. */
+  pending: PendingMessage[];
+  schedules: Map<string, Schedule>;
+  counters: Map<string, bigint>;
   /** A stream that is published to while it is looked at. */
   flow?: { perSecond: number; since: number; made: number; put?: (i: number) => void };
 }
@@ -65,6 +73,9 @@ export function emptyState(now: () => number = () => Date.now()): TestingState {
     signups: new Map(),
     streams: new Map(),
     deletedStreams: new Map(),
+    deadLetters: [],
+    streamShares: [],
+    streamOffers: [],
     groups: [
       {
         id: IDS.group,
@@ -136,6 +147,9 @@ export function makeStream(name: string, subjects: string[], change: Partial<Str
     firstSeq: 1,
     lastSeq: 0,
     consumers: new Map(),
+    pending: [],
+    schedules: new Map(),
+    counters: new Map(),
   };
 }
 

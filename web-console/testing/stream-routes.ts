@@ -1,7 +1,9 @@
 import type { Consumer, ConsumerCreate, Message, Stream, StreamCreate, StreamPatch } from '../src/api/types';
 import { subjectsOverlap } from '../src/lib/subject';
-import { type Answer, type Call, page, Refusal } from './call';
+import { type Answer, type Call, page, pageOf, Refusal } from './call';
 import { iso, makeConsumer, makeStream, type TestingState, type TestingStream } from './seed';
+import { DeadLetterRoutes } from './dead-letter-routes';
+import { counters, schedules } from './mirror-routes';
 import { impactOf } from './removal';
 
 /** What the stream grew by since the state was made, for streams that flow. */
@@ -147,6 +149,10 @@ export class StreamRoutes {
         for (const message of entry.messages) counts.set(message.subject, (counts.get(message.subject) ?? 0) + 1);
         return page([...counts].map(([subject, messages]) => ({ subject, messages: String(messages) })));
       }
+      case 'schedules':
+        return schedules(entry, call, this.state.now());
+      case 'counters':
+        return counters(entry, call, this.state.now());
       case 'consumers':
         return id && act ? this.consumerAction(call, entry, id, act) : this.consumers(call, entry, id, dry);
       default:
@@ -229,6 +235,7 @@ export class StreamRoutes {
     }
     const consumer = entry.consumers.get(name);
     if (!consumer) throw new Refusal(404, 'not_found', `No consumer ${name}.`);
+    if (call.parts[7] === 'pending') return pageOf(call, entry.pending.slice(0, consumer.num_ack_pending));
     if (call.method !== 'GET' && call.headers.get('if-match') !== consumer.etag) throw new Refusal(412, 'version_mismatch', `${name} was changed meanwhile.`);
     if (call.method === 'PATCH') {
       const patch = call.body as Partial<Consumer>;
@@ -250,6 +257,9 @@ export class StreamRoutes {
   private consumerAction(call: Call, entry: TestingStream, name: string, act: string): Answer {
     const consumer = entry.consumers.get(name);
     if (!consumer) throw new Refusal(404, 'not_found', `No consumer ${name}.`);
+    const answer = new DeadLetterRoutes(this.state).action(call, consumer, act);
+    if (answer) return answer;
+    if (act === 'unpin') consumer.priority_groups_state = [];
     const until = String(call.body.pause_until ?? '');
     if (act === 'pause') Object.assign(consumer, { paused: true, pause_until: until, pause_remaining: `${Math.round((Date.parse(until) - this.state.now()) / 1000)}s` });
     if (act === 'resume') Object.assign(consumer, { paused: false, pause_until: undefined, pause_remaining: null });

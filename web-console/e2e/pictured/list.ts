@@ -1,9 +1,10 @@
 import { ACCESS } from './access';
 import { BILLING } from './billing';
+import { COPIES } from './copies';
 import { DATA } from './data';
 import { ENTRY } from './entry';
 import { OPERATE } from './operate';
 import type { Shot } from './shot';
 
 /** Every page of the console, in each state worth looking at. */
-export const SHOTS: readonly Shot[] = [...ENTRY, ...OPERATE, ...DATA, ...ACCESS, ...BILLING];
+export const SHOTS: readonly Shot[] = [...ENTRY, ...OPERATE, ...DATA, ...COPIES, ...ACCESS, ...BILLING];

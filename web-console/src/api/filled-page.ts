@@ -1,6 +1,11 @@
-interface Page<Row> {
+export interface Page<Row> {
   data: Row[];
   page: { next: string | null };
+}
+
+export interface PageQuery {
+  'page[size]': number;
+  'page[after]'?: string;
 }
 
 const MOST_REQUESTS = 10;
@@ -8,7 +13,7 @@ const MOST_REQUESTS = 10;
 /** Reads on until there are `size` rows. Pages of keys and objects come short or empty where many are deleted. */
 export async function filledPage<Row>(
   size: number,
-  read: (query: { 'page[size]': number; 'page[after]'?: string }) => Promise<Page<Row>>,
+  read: (query: PageQuery) => Promise<Page<Row>>,
 ): Promise<Page<Row>> {
   let { data, page } = await read({ 'page[size]': size });
   for (let requests = 1; page.next && data.length < size && requests < MOST_REQUESTS; requests++) {

@@ -2,6 +2,7 @@ import { queryOptions, useQueryClient } from '@tanstack/react-query';
 import { useInfiniteQuery, useQuery } from './use-query';
 import { usePrefs } from '../lib/prefs';
 import { api, body, rememberCsrf } from './client';
+import type { Stream } from './types';
 
 const ALL = 500;
 
@@ -140,12 +141,19 @@ export function useStreams(account: string) {
   const refetchInterval = useLiveInterval();
   return useQuery({
     queryKey: ['streams', account],
-    queryFn: async () =>
-      body(
-        await api.GET('/v1/accounts/{account}/streams', {
-          params: { path: { account }, query: { 'page[size]': ALL, allow_stale: true } },
-        }),
-      ),
+    queryFn: async ({ client, queryKey }) => {
+      // A status costs the broker a request for each stream, and lists show only that of mirrors and sources.
+      const copies = (page?: { data: Stream[] }) => page?.data.some((stream) => stream.mirror ?? stream.sources?.length) ?? false;
+      const read = async (include_status: boolean) =>
+        body(
+          await api.GET('/v1/accounts/{account}/streams', {
+            params: { path: { account }, query: { 'page[size]': ALL, allow_stale: true, include_status } },
+          }),
+        );
+      if (copies(client.getQueryData(queryKey))) return read(true);
+      const page = await read(false);
+      return copies(page) ? read(true) : page;
+    },
     refetchInterval,
   });
 }
@@ -155,7 +163,7 @@ export function useStream(account: string, stream: string) {
   return useQuery({
     queryKey: ['stream', account, stream],
     queryFn: async () =>
-      body(await api.GET('/v1/accounts/{account}/streams/{stream}', { params: { path: { account, stream } } })),
+      body(await api.GET('/v1/accounts/{account}/streams/{stream}', { params: { path: { account, stream }, query: { include_status: true } } })),
     refetchInterval,
   });
 }
@@ -166,7 +174,7 @@ export function consumersQuery(account: string, stream: string) {
     queryFn: async () =>
       body(
         await api.GET('/v1/accounts/{account}/streams/{stream}/consumers', {
-          params: { path: { account, stream }, query: { 'page[size]': ALL } },
+          params: { path: { account, stream }, query: { 'page[size]': ALL, include_status: true } },
         }),
       ).data,
   });
@@ -184,7 +192,7 @@ export function useConsumer(account: string, stream: string, consumer: string) {
     queryFn: async () =>
       body(
         await api.GET('/v1/accounts/{account}/streams/{stream}/consumers/{consumer}', {
-          params: { path: { account, stream, consumer } },
+          params: { path: { account, stream, consumer }, query: { include_status: true } },
         }),
       ),
     refetchInterval,

@@ -4,10 +4,10 @@ import { filledPage } from './filled-page';
 import type { KvBucket } from './types';
 import { useLiveInterval } from './queries';
 
-const ALL = { 'page[size]': 500 } as const;
+export const ALL = { 'page[size]': 500 } as const;
 
 /** A list of one kind, read again while it is looked at. */
-function useList<T>(key: readonly unknown[], read: () => Promise<T>, enabled = true) {
+export function useList<T>(key: readonly unknown[], read: () => Promise<T>, enabled = true) {
   const refetchInterval = useLiveInterval();
   return useQuery({ queryKey: key, queryFn: read, refetchInterval, enabled });
 }
@@ -88,7 +88,7 @@ export function useKvBuckets(account: string) {
 }
 
 export function useKvBucket(account: string, bucket: string) {
-  return useList(['kv-bucket', account, bucket], async () => body(await api.GET('/v1/accounts/{account}/kv/{bucket}', { params: { path: { account, bucket } } })));
+  return useList(['kv-bucket', account, bucket], async () => body(await api.GET('/v1/accounts/{account}/kv/{bucket}', { params: { path: { account, bucket }, query: { include_status: true } } })));
 }
 
 export function useKvKeys(account: string, bucket: string, filter: string) {

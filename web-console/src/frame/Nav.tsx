@@ -6,6 +6,7 @@ import {
   IconId,
   IconKey,
   IconLayoutDashboard,
+  IconMailExclamation,
   IconPlugConnected,
   IconReceipt,
   IconRipple,
@@ -28,7 +29,7 @@ import { useHere } from './here';
 import { useAllowedIn } from './permissions';
 
 /** Pages of an account that need no more than the account. */
-export type AccountPage = `/accounts/$account${'' | '/get-started' | '/connect' | '/streams' | '/kv' | '/objects' | '/credentials' | '/sharing' | '/members' | '/service-accounts' | '/cluster' | '/audit' | '/settings'}`;
+export type AccountPage = `/accounts/$account${'' | '/get-started' | '/connect' | '/streams' | '/kv' | '/objects' | '/dead-letters' | '/credentials' | '/sharing' | '/members' | '/service-accounts' | '/cluster' | '/audit' | '/settings'}`;
 
 interface Item {
   to: AccountPage;
@@ -100,6 +101,7 @@ export function NavBody({ onGo }: { onGo?: () => void }) {
         { to: '/accounts/$account/streams', text: 'Streams', icon: IconStack2, count: usage ? ownStreams(usage) : undefined },
         { to: '/accounts/$account/kv', text: 'KV buckets', icon: IconKey },
         { to: '/accounts/$account/objects', text: 'Object buckets', icon: IconBox },
+        { to: '/accounts/$account/dead-letters', text: 'Dead letters', icon: IconMailExclamation },
       ],
     ],
     [

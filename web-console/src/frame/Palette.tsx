@@ -87,6 +87,7 @@ function useEntries(): Entry[] {
       page('Users and keys', '/accounts/$account/credentials'),
       page('KV buckets', '/accounts/$account/kv'),
       page('Object buckets', '/accounts/$account/objects'),
+      page('Dead letters', '/accounts/$account/dead-letters'),
       page('Sharing', '/accounts/$account/sharing'),
       page('Members', '/accounts/$account/members'),
       page('Service accounts and tokens', '/accounts/$account/service-accounts'),

@@ -25,8 +25,18 @@ export function streamToBroker(config: StreamCreate): object {
   return toBroker({ ...config, deletion_protection: undefined }) as object;
 }
 
+/** The API has fields for what the broker reads from a consumer's metadata. */
+export function consumerMetadata(config: ConsumerCreate): Record<string, string> | undefined {
+  const metadata = {
+    ...config.metadata,
+    ...(config.dead_letter_subject ? { 'penstock.dead_letter_subject': config.dead_letter_subject } : {}),
+    ...(config.key_token ? { 'penstock.key_token': String(config.key_token) } : {}),
+  };
+  return Object.keys(metadata).length ? metadata : undefined;
+}
+
 export function consumerToBroker(config: ConsumerCreate): object {
-  const made = toBroker(config) as Record<string, unknown>;
+  const made = toBroker({ ...config, metadata: consumerMetadata(config), dead_letter_subject: undefined, key_token: undefined }) as Record<string, unknown>;
   return config.inactive_threshold ? made : { ...made, durable_name: config.name };
 }
 

@@ -1,9 +1,10 @@
 import type { KvBucket, KvBucketCreate, ObjectBucket, ObjectBucketCreate, Project } from '../api/types';
-import { metadataFlags, singleReplica } from './code-tabs';
+import { metadataFlags, originsBeyondFlags, singleReplica } from './code-tabs';
 import { durationWords, type FormUnit, toDuration } from './duration';
 import { bytes } from './format';
 import { pairsFrom, pairsProblem, pairsText } from './pairs';
 import { type Replicas, replicasOf, replicaWords } from './replicas';
+import { fromOrigins, originErrors, type OriginsForm, toOrigins } from './source-form';
 import { readCount } from './typed/count';
 import { durationField, readDuration } from './typed/duration';
 import { aboveZero, allRead, andThen, NOT_READ_YET, problemsOf, value, valueOf, wrong } from './typed/reading';
@@ -13,7 +14,7 @@ import { FLAG_A_LINE, natsCommand, shell } from './shell';
 export type BucketKind = 'kv' | 'object';
 
 /** What the form of a KV or object bucket edits; empty means no limit, or the default. */
-export interface BucketForm {
+export interface BucketForm extends OriginsForm {
   kind: BucketKind;
   name: string;
   description: string;
@@ -32,7 +33,6 @@ export interface BucketForm {
   compress: boolean;
   placementCluster: string;
   placementTags: string[];
-  mirror: string;
   protect: boolean;
 }
 
@@ -56,7 +56,8 @@ export function emptyBucket(kind: BucketKind, project: Project): BucketForm {
     compress: false,
     placementCluster: '',
     placementTags: [],
-    mirror: '',
+    mirror: null,
+    sources: [],
     protect: project.environment === 'production',
   };
 }
@@ -75,7 +76,7 @@ export function bucketReadings(form: BucketForm) {
 }
 
 export function bucketErrors(form: BucketForm): BucketErrors {
-  const errors: BucketErrors = problemsOf(bucketReadings(form));
+  const errors: BucketErrors = { ...problemsOf(bucketReadings(form)), ...originErrors(form) };
   const note = (field: keyof BucketForm, reason: string | undefined | null) => {
     if (reason) errors[field] = reason;
   };
@@ -111,7 +112,7 @@ export function toBucket(form: BucketForm): KvBucketCreate | ObjectBucketCreate 
           history: valueOf(read.history) ?? 1,
           max_value_size: largest ?? -1,
           ...(marker === null ? {} : { limit_marker_ttl: toDuration(marker) }),
-          ...(form.mirror ? { mirror: { name: form.mirror } } : {}),
+          ...toOrigins(form),
         }
       : {}),
   };
@@ -142,12 +143,14 @@ export function fromBucket(kind: BucketKind, bucket: KvBucket | ObjectBucket): B
     compress: bucket.compression,
     placementCluster: bucket.placement?.cluster ?? '',
     placementTags: [...(bucket.placement?.tags ?? [])],
-    mirror: kv?.mirror?.name ?? '',
+    ...fromOrigins(kv),
     protect: bucket.deletion_protection,
   };
 }
 
 export function bucketCommand(form: BucketForm, minReplicas: number): string {
+  const { mirror, sources = [] } = toOrigins(form);
+  if (originsBeyondFlags({ mirror, sources })) return '# The CLI has no flags for the start, the filters or the account of an origin; send the JSON with curl.';
   const read = bucketReadings(form);
   const size = valueOf(read.maxBytes);
   const ttl = valueOf(read.ttl);
@@ -163,7 +166,8 @@ export function bucketCommand(form: BucketForm, minReplicas: number): string {
     size ? `--max-bucket-size=${size}` : null,
     form.compress ? '--compress' : null,
     form.kind === 'kv' && marker ? `--marker-ttl=${toDuration(marker)}` : null,
-    form.kind === 'kv' && form.mirror ? `--mirror=${shell(form.mirror)}` : null,
+    mirror ? `--mirror=${shell(mirror.name)}` : null,
+    ...sources.map((source) => `--source=${shell(source.name)}`),
     form.placementCluster ? `--cluster=${shell(form.placementCluster)}` : null,
     ...form.placementTags.map((tag) => `--tags=${shell(tag)}`),
     ...metadataFlags({ ...pairsFrom(form.metadata), ...singleReplica(Number(form.replicas), minReplicas) }),
@@ -180,7 +184,8 @@ export function bucketSentence(form: BucketForm): string {
   const parts: string[] = [];
   if (form.kind === 'kv') parts.push(history > 1 ? `Keeps the last ${history} values of each key${ttl ? ` for ${durationWords(ttl)}` : ''}.` : `Keeps the newest value of each key${ttl ? ` for ${durationWords(ttl)}` : ''}.`);
   else parts.push(`Keeps objects of any size, in pieces${ttl ? `, for ${durationWords(ttl)}` : ''}.`);
-  if (form.mirror) parts.push(`Follows bucket ${form.mirror} and takes no writes of its own.`);
+  if (form.mirror) parts.push(`Follows ${form.mirror.name || 'another bucket'} and takes no writes of its own.`);
+  else if (form.sources.length) parts.push(`Also takes the keys of ${form.sources.map((source) => source.name || 'another bucket').join(' and ')}.`);
   if (size) parts.push(`Refuses writes once it holds ${bytes(size)}.`);
   parts.push(
     form.storage === 'memory'

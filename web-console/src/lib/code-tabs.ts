@@ -1,6 +1,6 @@
 import type { Consumer, ConsumerCreate, ConsumerPatch, StreamCreate, StreamPatch } from '../api/types';
 import { render, type TerraformKind } from '../terraform/render';
-import { brokerJson, consumerToBroker, streamToBroker } from './broker-json';
+import { brokerJson, consumerMetadata, consumerToBroker, streamToBroker } from './broker-json';
 import type { CodeTab } from '../ui/Code';
 import { FLAG_A_LINE, natsCommand, shell } from './shell';
 
@@ -11,7 +11,7 @@ function flags(pairs: readonly (string | null)[]): string {
 const limit = (name: string, value: number | undefined) => (value === undefined || value < 0 ? null : `--${name}=${value}`);
 
 /** What the CLI's flags cannot say; the same is then asked of the broker's API itself. */
-function beyondFlags(config: StreamCreate): boolean {
+export function originsBeyondFlags(config: Pick<StreamCreate, 'mirror' | 'sources'>): boolean {
   const rich = (source: NonNullable<StreamCreate['mirror']>) => Object.keys(source).length > 1;
   return (config.mirror !== undefined && rich(config.mirror)) || (config.sources ?? []).some(rich);
 }
@@ -63,7 +63,7 @@ function richFlags(config: StreamCreate): (string | null)[] {
 export function streamAddCommand(stream: StreamCreate, minReplicas = 1): string {
   const metadata = { ...stream.metadata, ...singleReplica(stream.num_replicas, minReplicas) };
   const config = Object.keys(metadata).length ? { ...stream, metadata } : stream;
-  if (beyondFlags(config)) return brokerRequest(`$JS.API.STREAM.CREATE.${config.name || 'NAME'}`, streamToBroker(config));
+  if (originsBeyondFlags(config)) return brokerRequest(`$JS.API.STREAM.CREATE.${config.name || 'NAME'}`, streamToBroker(config));
   return natsCommand('stream add', [config.name || 'NAME'], [
     ...(config.subjects ?? []).map((subject) => `--subjects=${shell(subject)}`),
     config.description ? `--description=${shell(config.description)}` : null,
@@ -235,7 +235,7 @@ function consumerRichFlags(config: ConsumerCreate): (string | null)[] {
     config.rate_limit_bps ? `--bps=${config.rate_limit_bps}` : null,
     config.num_replicas ? `--replicas=${config.num_replicas}` : null,
     config.mem_storage ? '--memory' : null,
-    ...metadataFlags(config.metadata),
+    ...metadataFlags(consumerMetadata(config)),
   ];
 }
 

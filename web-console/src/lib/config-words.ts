@@ -2,7 +2,7 @@ import { durationShort } from './duration';
 import { bytes, count } from './format';
 
 const SIZES = new Set(['max_bytes', 'max_msg_size']);
-const SPANS = new Set(['max_age', 'duplicate_window', 'ack_wait', 'inactive_threshold', 'idle_heartbeat', 'max_expires']);
+const SPANS = new Set(['max_age', 'duplicate_window', 'ack_wait', 'inactive_threshold', 'idle_heartbeat', 'max_expires', 'priority_timeout']);
 const COUNTS = new Set(['max_msgs', 'max_msgs_per_subject', 'max_consumers', 'max_ack_pending', 'max_deliver', 'max_waiting', 'max_batch']);
 
 /** A configuration value in words: -1 and "0s" are no limit, sizes have units. */

@@ -4,7 +4,7 @@ import { count } from './format';
 import { pairsFrom, pairsProblem, pairsText } from './pairs';
 import { currentClock } from './prefs';
 import { type Replicas, replicasOf } from './replicas';
-import { nameProblem, subjectProblem } from './subject';
+import { literalProblem, nameProblem, subjectProblem } from './subject';
 import { countText, readCount, readPercent, readSequence } from './typed/count';
 import { durationField, durationsWords, readDuration, readDurations } from './typed/duration';
 import { aboveZero, allRead, andThen, EMPTY, NOT_READ_YET, problemsOf, type Reading, required, value, valueOf, wrong } from './typed/reading';
@@ -13,6 +13,8 @@ import { readTime, timeWords } from './typed/time';
 
 /** What the consumer form edits; amounts are text as typed, empty means the default. */
 export interface ConsumerForm {
+  /** Not edited; the default dead-letter subject has it. */
+  stream: string;
   name: string;
   description: string;
   metadata: string;
@@ -28,6 +30,9 @@ export interface ConsumerForm {
   backoff: string;
   maxDeliver: string;
   maxAckPending: string;
+  deadLetters: boolean;
+  deadSubject: string;
+  keyToken: string;
   sample: string;
   replay: 'instant' | 'original';
   headersOnly: boolean;
@@ -53,6 +58,7 @@ export interface ConsumerForm {
 }
 
 export const EMPTY_CONSUMER: ConsumerForm = {
+  stream: '',
   name: '',
   description: '',
   metadata: '',
@@ -67,6 +73,9 @@ export const EMPTY_CONSUMER: ConsumerForm = {
   backoff: '',
   maxDeliver: '',
   maxAckPending: '1000',
+  deadLetters: false,
+  deadSubject: '',
+  keyToken: '',
   sample: '',
   replay: 'instant',
   headersOnly: false,
@@ -108,6 +117,7 @@ export function consumerReadings(form: ConsumerForm) {
     backoff: when(acked, readDurations(form.backoff)),
     maxDeliver: when(acked, most(form.maxDeliver)),
     maxAckPending: when(acked, most(form.maxAckPending)),
+    keyToken: when(form.ack === 'explicit', andThen(readCount(form.keyToken), (token) => (token > 0 ? value(token) : wrong('Tokens are counted from 1.')))),
     sample: readPercent(form.sample),
     inactive: time(form.inactive, form.inactiveUnit),
     maxWaiting: when(pull, most(form.maxWaiting)),
@@ -119,6 +129,12 @@ export function consumerReadings(form: ConsumerForm) {
     rateLimit: when(!pull, most(form.rateLimit)),
   };
 }
+
+export function deadLetterSubject({ deadSubject, stream, name }: ConsumerForm): string {
+  return deadSubject || `dead.${stream}.${name || 'NAME'}`;
+}
+
+const keepsDeadLetters = (form: ConsumerForm) => form.deadLetters && (form.ack === 'explicit' || form.ack === 'all');
 
 export function consumerErrors(form: ConsumerForm): ConsumerErrors {
   const read = consumerReadings(form);
@@ -134,7 +150,11 @@ export function consumerErrors(form: ConsumerForm): ConsumerErrors {
   const waits = valueOf(read.backoff)?.length ?? 0;
   const tries = valueOf(read.maxDeliver);
   if (tries && waits > tries) note('backoff', `${waits} waits are more than the ${tries} deliveries a message gets.`);
+  if (keepsDeadLetters(form) && form.deadSubject) note('deadSubject', literalProblem(form.deadSubject));
+  if (form.memory && (keepsDeadLetters(form) || valueOf(read.keyToken))) note('memory', 'Dead letters and ordering by key need the state on disk.');
   if (form.type === 'pull') {
+    const bad = form.priority === 'none' ? undefined : form.groups.find((group) => !/^[\w/=-]{1,16}$/.test(group));
+    if (bad) note('groups', `${bad} is not 1 to 16 letters, digits and - _ / =.`);
     if (form.priority !== 'none' && form.groups.length === 0) note('groups', 'A priority policy needs a group.');
   } else {
     note('deliverSubject', form.deliverSubject === '' ? 'A push consumer needs the subject it delivers to.' : subjectProblem(form.deliverSubject));
@@ -172,6 +192,8 @@ export function toConsumer(form: ConsumerForm): ConsumerCreate {
     ack_policy: form.ack,
     ...given(read.ackWait, (ms) => ({ ack_wait: toDuration(ms) })),
     ...(form.ack === 'none' ? {} : { max_deliver: valueOf(read.maxDeliver) ?? -1, max_ack_pending: valueOf(read.maxAckPending) ?? -1 }),
+    ...(keepsDeadLetters(form) ? { dead_letter_subject: deadLetterSubject(form) } : {}),
+    ...given(read.keyToken, (token) => ({ key_token: token })),
     ...given(read.backoff, (steps) => ({ backoff: steps.map(toDuration) })),
     ...(form.filters.length === 1 ? { filter_subject: form.filters[0] as string } : form.filters.length ? { filter_subjects: form.filters } : {}),
     replay_policy: form.replay,
@@ -191,6 +213,7 @@ export function fromConsumer(consumer: Consumer): ConsumerForm {
   const timeout = durationField(consumer.priority_timeout, 'seconds');
   const beat = durationField(consumer.idle_heartbeat, 'seconds');
   return {
+    stream: consumer.stream_name,
     name: consumer.name,
     description: consumer.description ?? '',
     metadata: pairsText(Object.fromEntries(Object.entries(consumer.metadata ?? {}).filter(([key]) => !key.startsWith('_nats.')))),
@@ -205,6 +228,9 @@ export function fromConsumer(consumer: Consumer): ConsumerForm {
     backoff: (consumer.backoff ?? []).join(' '),
     maxDeliver: countText(consumer.max_deliver),
     maxAckPending: countText(consumer.max_ack_pending),
+    deadLetters: Boolean(consumer.dead_letter_subject),
+    deadSubject: consumer.dead_letter_subject ?? '',
+    keyToken: countText(consumer.key_token),
     sample: (consumer.sample_freq ?? '').replace('%', ''),
     replay: consumer.replay_policy,
     headersOnly: consumer.headers_only ?? false,
@@ -254,6 +280,9 @@ export function consumerSentence(form: ConsumerForm): string {
   const mostTries = valueOf(read.maxDeliver);
   const mostOut = valueOf(read.maxAckPending);
   const tries = mostTries ? `, ${count(mostTries)} times at most` : '';
+  const dead = keepsDeadLetters(form) ? (mostTries ? ' Then, or when it is terminated, it is kept as a dead letter.' : ' One that is terminated is kept as a dead letter.') : '';
+  const token = valueOf(read.keyToken);
+  const keyed = token ? ` Messages with the same token ${token} in their subject are handled one at a time, in order.` : '';
   const out = mostOut ? ` At most ${count(mostOut)} messages are out for ack at once.` : '';
-  return `${at}${what}${to}. A message that is not acknowledged within ${wait} comes again${tries}.${out}`;
+  return `${at}${what}${to}. A message that is not acknowledged within ${wait} comes again${tries}.${dead}${out}${keyed}`;
 }

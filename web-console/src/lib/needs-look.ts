@@ -1,8 +1,9 @@
 import type { Account, Consumer, Stream, User } from '../api/types';
 import { jetStream } from './account-words';
 import { bytes, count, fromNow, share } from './format';
+import { originsOf } from './origin-words';
 import { quorum } from './quorum';
-import { consumerFinding, fullness } from './stream-words';
+import { consumerFinding, fullness, stalledWords } from './stream-words';
 
 /** Something of an account that wants a decision, with the place where it is taken. */
 export interface Look {
@@ -33,6 +34,8 @@ function ofStream(stream: Stream): Look[] {
       .map((replica) => (replica.state === 'lost' ? `${replica.name} is gone` : `${replica.name} is ${count(replica.lag)} entries behind`));
     found.push({ state: lost ? 'fault' : 'watch', word: lost ? 'No quorum: writing is refused' : 'No replica to spare', name: stream.name, more: short.join(', '), to });
   }
+  const stalled = stalledWords(stream);
+  if (stalled) found.push({ state: 'fault', word: stalled, name: stream.name, more: `from ${originsOf(stream.status)[0]?.name}`, to });
   const full = fullness(stream);
   if (stream.discard === 'new' && full && full.percent >= 80) {
     found.push({

@@ -1,36 +1,19 @@
 import { durationWords, type FormUnit } from './duration';
 import { pairsProblem } from './pairs';
-import { currentClock } from './prefs';
 import type { Replicas } from './replicas';
+import { originErrors, type OriginsForm } from './source-form';
 import { nameProblem, subjectProblem } from './subject';
 import { readCount, readSequence } from './typed/count';
 import { readDuration } from './typed/duration';
-import { aboveZero, problemOf, problemsOf, valueOf } from './typed/reading';
+import { aboveZero, problemsOf, valueOf } from './typed/reading';
 import { readSize, type SizeUnit } from './typed/size';
-import { readTime } from './typed/time';
-
-/** One stream that is mirrored or sourced from, as typed. */
-export interface SourceForm {
-  name: string;
-  startSeq: string;
-  startTime: string;
-  filter: string;
-  /** "from to" a line. */
-  transforms: string;
-  externalApi: string;
-  externalDeliver: string;
-}
-
-export const EMPTY_SOURCE: SourceForm = { name: '', startSeq: '', startTime: '', filter: '', transforms: '', externalApi: '', externalDeliver: '' };
 
 /** What the stream form edits. Amounts are text as typed; empty means no limit, or the default. */
-export interface StreamForm {
+export interface StreamForm extends OriginsForm {
   name: string;
   description: string;
   metadata: string;
   subjects: string[];
-  mirror: SourceForm | null;
-  sources: SourceForm[];
   transformSrc: string;
   transformDest: string;
   retention: 'limits' | 'interest' | 'workqueue';
@@ -132,19 +115,6 @@ export const EMPTY_STREAM: StreamForm = {
 
 export type StreamErrors = Partial<Record<keyof StreamForm, string>>;
 
-function sourceProblem(source: SourceForm): string | undefined {
-  const name = nameProblem(source.name);
-  if (name) return source.name === '' ? 'The name of the stream to read from is needed.' : name;
-  if (source.startSeq && source.startTime) return `${source.name} starts at a sequence or at a time, not both.`;
-  const transform = source.transforms.split('\n').find((line) => line.trim() !== '' && line.trim().split(/\s+/).length !== 2);
-  return (
-    problemOf(readSequence(source.startSeq)) ??
-    problemOf(readTime(source.startTime, currentClock())) ??
-    (source.filter ? (subjectProblem(source.filter) ?? undefined) : undefined) ??
-    (transform === undefined ? undefined : `${transform.trim()} is not a subject and its new form, parted by a space.`)
-  );
-}
-
 /** The amounts of the form, read from their text. */
 export function streamReadings(form: StreamForm) {
   return {
@@ -162,10 +132,24 @@ export function streamReadings(form: StreamForm) {
   };
 }
 
+function counterProblem(form: StreamForm): string | null {
+  if (form.mirror) return 'A mirror copies the totals of its origin without this.';
+  if (form.retention !== 'limits') return 'Counters need “Up to limits”.';
+  if (form.discard === 'new') return 'Counters need “Drop the oldest”.';
+  if (form.allowMsgTtl) return 'Counters cannot carry a time to live.';
+  return form.allowSchedules ? 'A stream has counters or schedules, not both.' : null;
+}
+
+function schedulesProblem(form: StreamForm): string | null {
+  if (form.mirror || form.sources.length) return 'A stream with a mirror or sources cannot have schedules.';
+  if (form.discard === 'new') return 'Schedules need “Drop the oldest”.';
+  return form.denyPurge ? 'A schedule replaces the one before it, which “Forbid purging” does not allow.' : null;
+}
+
 /** Reasons by field; an empty object means that the form can be sent. */
 export function streamErrors(form: StreamForm): StreamErrors {
   const read = streamReadings(form);
-  const errors: StreamErrors = problemsOf(read);
+  const errors: StreamErrors = { ...problemsOf(read), ...originErrors(form) };
   const note = (field: keyof StreamForm, reason: string | null | undefined) => {
     if (reason) errors[field] = reason;
   };
@@ -173,10 +157,7 @@ export function streamErrors(form: StreamForm): StreamErrors {
   note('metadata', pairsProblem(form.metadata));
   const fed = form.mirror !== null || form.sources.length > 0;
   if (form.subjects.length === 0 && !fed) note('subjects', 'A stream needs a subject to keep: orders.> keeps all that starts with orders.');
-  if (form.subjects.length > 0 && form.mirror) note('subjects', 'A mirror has the subjects of the stream it follows, none of its own.');
-  for (const subject of form.subjects) note('subjects', subjectProblem(subject));
-  if (form.mirror) note('mirror', sourceProblem(form.mirror));
-  for (const source of form.sources) note('sources', sourceProblem(source));
+  for (const subject of form.mirror ? [] : form.subjects) note('subjects', subjectProblem(subject));
   if (form.transformSrc) note('transformSrc', subjectProblem(form.transformSrc));
   if (form.transformSrc && !form.transformDest) note('transformDest', 'The new form of the subject is needed.');
   if (valueOf(read.markerTtl) && !form.allowMsgTtl) note('markerTtl', 'Markers need “Messages may carry a time to live”.');
@@ -188,5 +169,8 @@ export function streamErrors(form: StreamForm): StreamErrors {
   const window = valueOf(read.dupWindow);
   if (age && window && window > age) note('dupWindow', `${durationWords(window)} is longer than the oldest age, ${durationWords(age)}.`);
   if (form.persist === 'async' && form.replicas !== '1') note('persist', 'Writing soon after needs one replica.');
+  if (form.mirror && valueOf(read.firstSeq)) note('firstSeq', 'A mirror keeps the sequences of its origin.');
+  note('allowCounter', form.allowCounter ? counterProblem(form) : null);
+  note('allowSchedules', form.allowSchedules ? schedulesProblem(form) : null);
   return errors;
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { makeStream } from '../../testing/seed';
 import { streamAddCommand } from './code-tabs';
-import { EMPTY_SOURCE } from './stream-form';
+import { EMPTY_SOURCE } from './source-form';
 import { mergeRows, safeMerge } from './merge';
 import { briefConfig, changes, EMPTY_STREAM, fromStream, type StreamForm, streamErrors, streamSentence, toConfig, toPatch } from './stream-model';
 
@@ -21,7 +21,7 @@ describe('the configuration of the form', () => {
     const start = form({
       subjects: ['orders.>'],
       metadata: 'team=billing\ntier=1',
-      sources: [{ ...EMPTY_SOURCE, name: 'SHOP', startSeq: '18446744073709551615', filter: 'a.>', transforms: 'a.> b.>', externalApi: 'JS.shop.API', externalDeliver: 'd.shop' }],
+      sources: [{ ...EMPTY_SOURCE, name: 'SHOP', startSeq: '18446744073709551615', transforms: 'a.> b.>', externalApi: 'JS.shop.API', externalDeliver: 'd.shop' }],
       transformSrc: 'orders.>',
       transformDest: 'all.orders.>',
       maxMsgsPerSubject: '5',
@@ -37,8 +37,6 @@ describe('the configuration of the form', () => {
       noAck: true,
       allowAtomic: true,
       allowBatched: true,
-      allowCounter: true,
-      allowSchedules: true,
       republishSrc: 'orders.>',
       republishDest: 'kept.>',
       republishHeaders: true,
@@ -49,6 +47,10 @@ describe('the configuration of the form', () => {
     expect(streamErrors(start)).toEqual({});
     const stream = makeStream('ORDERS', ['orders.>'], toConfig(start) as object).stream;
     expect(toConfig(fromStream(stream))).toEqual(toConfig(start));
+  });
+  it.each([{ allowCounter: true }, { allowSchedules: true, allowRollup: true }])('carries %o there and back', (flags) => {
+    expect(streamErrors(form(flags))).toEqual({});
+    expect(fromStream(makeStream('ORDERS', ['orders.>'], toConfig(form(flags)) as object).stream)).toMatchObject(flags);
   });
   it('gives a mirror no subjects of its own', () => {
     const config = toConfig(form({ subjects: [], mirror: { ...EMPTY_SOURCE, name: 'ORDERS' } }));

@@ -3,49 +3,16 @@ import { type Change, changesOf, toPatch as patchOf } from './changes';
 import { durationWords, toDuration } from './duration';
 import { bytes, count } from './format';
 import { pairsFrom, pairsText } from './pairs';
-import { currentClock } from './prefs';
 import { replicasOf } from './replicas';
-import { EMPTY_STREAM, type SourceForm, type StreamForm, streamReadings } from './stream-form';
-import { countText, readSequence } from './typed/count';
+import { fromOrigins, toOrigins } from './source-form';
+import { EMPTY_STREAM, type StreamForm, streamReadings } from './stream-form';
+import { countText } from './typed/count';
 import { durationField } from './typed/duration';
 import { allRead, NOT_READ_YET, valueOf } from './typed/reading';
 import { sizeField } from './typed/size';
-import { readTime } from './typed/time';
 
 export { EMPTY_STREAM, type StreamErrors, streamErrors, type StreamForm } from './stream-form';
 export type { Change } from './changes';
-
-type Source = NonNullable<StreamCreate['mirror']>;
-
-function toSource(form: SourceForm): Source {
-  const transforms = form.transforms
-    .split('\n')
-    .map((line) => line.trim().split(/\s+/))
-    .filter((words) => words.length === 2)
-    .map(([src = '', dest = '']) => ({ src, dest }));
-  const seq = valueOf(readSequence(form.startSeq));
-  const time = valueOf(readTime(form.startTime, currentClock()));
-  return {
-    name: form.name,
-    ...(seq ? { opt_start_seq: seq } : {}),
-    ...(time ? { opt_start_time: time } : {}),
-    ...(form.filter ? { filter_subject: form.filter } : {}),
-    ...(transforms.length ? { subject_transforms: transforms } : {}),
-    ...(form.externalApi ? { external: { api: form.externalApi, ...(form.externalDeliver ? { deliver: form.externalDeliver } : {}) } } : {}),
-  };
-}
-
-function fromSource(source: Source): SourceForm {
-  return {
-    name: source.name,
-    startSeq: source.opt_start_seq && source.opt_start_seq !== '0' ? source.opt_start_seq : '',
-    startTime: source.opt_start_time ?? '',
-    filter: source.filter_subject ?? '',
-    transforms: (source.subject_transforms ?? []).map((entry) => `${entry.src} ${entry.dest}`).join('\n'),
-    externalApi: source.external?.api ?? '',
-    externalDeliver: source.external?.deliver ?? '',
-  };
-}
 
 function extras(form: StreamForm): Partial<StreamCreate> {
   const read = streamReadings(form);
@@ -67,8 +34,7 @@ function extras(form: StreamForm): Partial<StreamCreate> {
   const set = (field: string, value: boolean) => (value ? { [field]: true } : {});
   return {
     ...given('metadata', metadata),
-    ...(form.mirror ? { mirror: toSource(form.mirror) } : {}),
-    ...(form.sources.length ? { sources: form.sources.map(toSource) } : {}),
+    ...toOrigins(form),
     ...(form.transformDest ? { subject_transform: { src: form.transformSrc, dest: form.transformDest } } : {}),
     ...(consumers ? { max_consumers: consumers } : {}),
     ...set('discard_new_per_subject', form.discardPerSubject),
@@ -78,7 +44,7 @@ function extras(form: StreamForm): Partial<StreamCreate> {
     ...(form.persist === 'async' ? { persist_mode: 'async' as const } : {}),
     ...(firstSeq ? { first_seq: firstSeq } : {}),
     ...set('no_ack', form.noAck),
-    ...set('mirror_direct', form.mirrorDirect),
+    ...set('mirror_direct', form.mirrorDirect && form.mirror !== null),
     ...set('allow_atomic', form.allowAtomic),
     ...set('allow_batched', form.allowBatched),
     ...set('allow_msg_counter', form.allowCounter),
@@ -116,7 +82,8 @@ export function toConfig(form: StreamForm): StreamCreate {
     ...(window === null ? {} : { duplicate_window: toDuration(window) }),
     compression: form.compress ? 's2' : 'none',
     allow_direct: form.allowDirect,
-    allow_rollup_hdrs: form.allowRollup,
+    // The broker turns this on for a stream with schedules.
+    allow_rollup_hdrs: form.allowRollup || form.allowSchedules,
     deny_delete: form.denyDelete,
     deny_purge: form.denyPurge,
     deletion_protection: form.protect,
@@ -153,8 +120,7 @@ export function fromStream(stream: Stream): StreamForm {
     description: stream.description ?? '',
     metadata: pairsText(ownMetadata(stream.metadata)),
     subjects: stream.mirror ? [] : [...stream.subjects],
-    mirror: stream.mirror ? fromSource(stream.mirror) : null,
-    sources: (stream.sources ?? []).map(fromSource),
+    ...fromOrigins(stream),
     transformSrc: stream.subject_transform?.src ?? '',
     transformDest: stream.subject_transform?.dest ?? '',
     retention: stream.retention,
@@ -239,7 +205,7 @@ export function streamSentence(form: StreamForm): string {
   const least = bounds.length > 1 ? ', whichever is less' : '';
   const parts: string[] = [];
   if (form.mirror) parts.push(`Follows ${form.mirror.name || 'another stream'} and takes nothing from publishers.`);
-  else if (form.sources.length) parts.push(`Also takes what ${form.sources.map((source) => source.name || 'another stream').join(' and ')} has.`);
+  else if (form.sources.length) parts.push(`Copies the messages of ${form.sources.map((source) => source.name || 'another stream').join(' and ')}.`);
   if (form.retention === 'limits') {
     parts.push(list ? `Keeps the last ${list}${least}.` : 'Keeps every message until the account is full or you purge it.');
   } else if (form.retention === 'interest') {
@@ -260,6 +226,8 @@ export function streamSentence(form: StreamForm): string {
         ? 'Messages are held in memory and are lost when the node restarts.'
         : `Messages are held in the memory of ${form.replicas} nodes and are lost when a majority of them stops at once.`,
   );
+  if (form.allowCounter) parts.push('Each subject is a counter.');
+  if (form.allowSchedules) parts.push('Publishes messages on a schedule.');
   if (form.noAck) parts.push('Publishers get no answer.');
   if (form.sealed) parts.push('Sealed: nothing changes in it any more.');
   return parts.join(' ');

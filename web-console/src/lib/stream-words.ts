@@ -1,13 +1,32 @@
 import type { Consumer, Stream } from '../api/types';
 import type { State } from '../ui/StateMark';
+import { stallOf } from './consumer-stall';
 import { durationShort, parseDuration } from './duration';
 import { big, bytes, count } from './format';
+import { originsOf } from './origin-words';
 import { quorum } from './quorum';
+import { subjectsOverlap } from './subject';
 
 /** True for the stream that keeps a KV or object bucket, which is listed with the buckets. */
-export function keepsBucket({ name, subjects }: Pick<Stream, 'name' | 'subjects'>): boolean {
-  if (name.startsWith('KV_')) return subjects.includes(`$KV.${name.slice(3)}.>`);
+export function keepsBucket({ name, subjects, mirror }: Pick<Stream, 'name' | 'subjects' | 'mirror'>): boolean {
+  if (name.startsWith('KV_')) return Boolean(mirror) || subjects.includes(`$KV.${name.slice(3)}.>`);
   return name.startsWith('OBJ_') && subjects.includes(`$O.${name.slice(4)}.M.>`);
+}
+
+/** The KV bucket that a stream of this name would keep. */
+export function bucketOf(stream: string): string | null {
+  return stream.startsWith('KV_') ? stream.slice(3) : null;
+}
+
+export function streamTaking(subject: string, streams: readonly Stream[]): Stream | undefined {
+  return streams.find((stream) => !stream.mirror && stream.subjects.some((kept) => subjectsOverlap(kept, subject)));
+}
+
+/** Null while every origin is being copied. */
+export function stalledWords(stream: Stream): string | null {
+  const stalled = originsOf(stream.status).filter((origin) => origin.state === 'stalled');
+  if (stalled.length === 0) return null;
+  return stream.mirror ? 'Mirror is stalled' : stalled.length === 1 ? 'A source is stalled' : `${count(stalled.length)} sources are stalled`;
 }
 
 /** "limits, 7 d", "work queue". */
@@ -57,6 +76,8 @@ export function streamFinding(stream: Stream): Finding {
   if (replicas.state === 'lost') return { state: 'fault', word: 'No quorum: writing is refused' };
   if (stream.sealed) return { state: 'held', word: 'Sealed' };
   if (stream.discard === 'new' && full && full.percent >= 100) return { state: 'fault', word: 'Full: publishing is refused' };
+  const stalled = stalledWords(stream);
+  if (stalled) return { state: 'fault', word: stalled };
   if (stream.discard === 'new' && full && full.percent >= 80) {
     return { state: 'watch', word: `${Math.floor(full.percent)}% full: new messages are refused at 100%` };
   }
@@ -64,17 +85,9 @@ export function streamFinding(stream: Stream): Finding {
   return { state: 'steady', word: 'Works' };
 }
 
-/** True when as many messages are out for ack as may be. */
-export function atAckLimit(consumer: Consumer): boolean {
-  const most = consumer.max_ack_pending ?? -1;
-  return most > 0 && consumer.num_ack_pending >= most;
-}
-
 export function consumerFinding(consumer: Consumer): Finding {
-  if (consumer.paused) return { state: 'held', word: 'Paused' };
-  if (atAckLimit(consumer)) {
-    return { state: 'watch', word: `All ${count(consumer.num_ack_pending)} messages it may hold are out for ack` };
-  }
+  const stall = stallOf(consumer);
+  if (stall) return { state: stall.state, word: stall.word };
   if (consumer.num_redelivered > 0) return { state: 'watch', word: `${count(consumer.num_redelivered)} redelivered` };
   return { state: 'steady', word: 'Works' };
 }

@@ -9,6 +9,13 @@ export function subjectProblem(subject: string): string | null {
   return null;
 }
 
+/** Why a message cannot be published on a subject; null when it can. */
+export function literalProblem(subject: string): string | null {
+  if (subject === '') return 'A subject is needed.';
+  const wild = subject.split('.').some((token) => token === '*' || token === '>');
+  return subjectProblem(subject) ?? (wild ? `${subject} has a wildcard; one whole subject is needed.` : null);
+}
+
 /** True when some subject matches both filters. */
 export function subjectsOverlap(a: string, b: string): boolean {
   const left = a.split('.');

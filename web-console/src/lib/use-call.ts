@@ -1,20 +1,23 @@
 import { useState } from 'react';
-import { newIdempotencyKey } from '../api/client';
 import { type ApiError, asApiError } from '../api/error';
+import { useIdempotencyKey } from '../api/use-idempotency-key';
 
-export interface CallState {
+export interface CallStatus {
   busy: boolean;
   error: ApiError | null;
+  clear: () => void;
+}
+
+export interface CallState extends CallStatus {
   /** Runs one call; true when it went well. The key stays the same for the same content while the outcome is unknown: no answer, or a 5xx. */
   run: (call: (key: string) => Promise<void>, content?: unknown) => Promise<boolean>;
-  clear: () => void;
 }
 
 /** State of a call that changes something. */
 export function useCall(): CallState {
   const [busy, setBusy] = useState(false);
   const [error, setError] = useState<ApiError | null>(null);
-  const [unanswered, setUnanswered] = useState<{ content: string; key: string } | null>(null);
+  const withKey = useIdempotencyKey();
   return {
     busy,
     error,
@@ -23,16 +26,11 @@ export function useCall(): CallState {
       if (busy) return false;
       setBusy(true);
       setError(null);
-      const text = JSON.stringify(content ?? null);
-      const key = unanswered?.content === text ? unanswered.key : newIdempotencyKey();
       try {
-        await call(key);
-        setUnanswered(null);
+        await withKey(content, call);
         return true;
       } catch (failure) {
-        const failed = asApiError(failure);
-        setError(failed);
-        setUnanswered(failed.isOffline || failed.status >= 500 ? { content: text, key } : null);
+        setError(asApiError(failure));
         return false;
       } finally {
         setBusy(false);

@@ -82,7 +82,7 @@ function AccountGauge({ account, streams, readAt, limits, lags, lagsAt }: { acco
   const outlets: Outlet[] = shown.map((lag) => {
     const out = outRates(lag.stream.name);
     const held = lag.consumers.every((consumer) => consumer.paused);
-    const watch = lag.consumers.some((consumer) => consumerFinding(consumer).state === 'watch');
+    const watch = lag.consumers.some((consumer) => ['watch', 'fault'].includes(consumerFinding(consumer).state));
     return {
       key: lag.stream.name,
       name: (

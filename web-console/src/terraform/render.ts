@@ -4,7 +4,7 @@ import { body, type References } from './attributes';
 import { ACCOUNT, API_TOKEN, CREDENTIAL, EXPORT, IMPORT, PROJECT, ROLE_ASSIGNMENT, SERVICE_ACCOUNT, SHARE, SIGNING_KEY_GROUP, USER, USER_REVOCATION } from './access';
 import { BILLING_PROFILE, BUDGET, SUBSCRIPTION } from './billing';
 import { block, Expression, quoted } from './hcl';
-import { CONSUMER, KV_BUCKET, KV_ENTRY, OBJECT_BUCKET, STREAM } from './streams';
+import { CONSUMER, KV_BUCKET, KV_ENTRY, OBJECT_BUCKET, STREAM, STREAM_SHARE } from './streams';
 import type { Attribute } from './attributes';
 
 type Raw = Record<string, unknown>;
@@ -61,6 +61,12 @@ const KINDS = {
   object_bucket: { attributes: OBJECT_BUCKET, label: name, importId: (object) => path(object.account_id, object.name) },
   export: { attributes: EXPORT, label: name, importId: id },
   share: { attributes: SHARE, label: (object) => `share_${String(object.target_account_id ?? object.target_public_key).slice(-6)}`, importId: id, shape: (object) => oneTarget(object, 'target_account_id', 'target_public_key') },
+  stream_share: {
+    attributes: STREAM_SHARE,
+    label: (object) => `${object.stream}_${String(object.target_account_id ?? object.target_public_key).slice(-6)}`,
+    importId: id,
+    shape: (object) => oneTarget(object, 'target_account_id', 'target_public_key'),
+  },
   import: {
     attributes: IMPORT,
     label: name,

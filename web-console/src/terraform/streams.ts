@@ -90,7 +90,17 @@ export const CONSUMER: readonly Attribute[] = [
   list('priority_groups'),
   text('priority_policy', { default: 'none' }),
   duration('priority_timeout', '0s'),
+  text('dead_letter_subject'),
+  number('key_token', 0),
   metadata,
+];
+
+export const STREAM_SHARE: readonly Attribute[] = [
+  reference('account', 'account_id'),
+  { ...reference('stream', 'stream'), key: (object) => `stream ${object.account_id}/${object.stream}` },
+  reference('target_account', 'target_account_id', false),
+  text('target_public_key'),
+  duration('expires_in'),
 ];
 
 const bucket: readonly Attribute[] = [

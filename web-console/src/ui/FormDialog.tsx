@@ -1,4 +1,4 @@
-import type { CallState } from '../lib/use-call';
+import type { CallStatus } from '../lib/use-call';
 import { Button } from './Button';
 import { Dialog } from './Dialog';
 import { ErrorLine } from './ErrorPanel';
@@ -10,16 +10,18 @@ interface Props {
   lead?: React.ReactNode;
   /** Verb and noun of the button. */
   act: string;
+  /** The button that closes it. */
+  back?: string;
   /** Why it cannot be sent yet. */
   blocked?: string | null;
-  call: CallState;
+  call: CallStatus;
   onSubmit: () => unknown;
   children: React.ReactNode;
   danger?: boolean;
 }
 
 /** A short form in a dialog; the error stays beside it until it is mended. */
-export function FormDialog({ opened, onClose, title, lead, act, blocked, call, onSubmit, children, danger }: Props) {
+export function FormDialog({ opened, onClose, title, lead, act, back = 'Cancel', blocked, call, onSubmit, children, danger }: Props) {
   const why = call.busy ? 'The call is under way.' : (blocked ?? null);
   const close = () => {
     call.clear();
@@ -37,7 +39,7 @@ export function FormDialog({ opened, onClose, title, lead, act, blocked, call, o
             {act}
           </Button>
           <Button look="ghost" onClick={close}>
-            Cancel
+            {back}
           </Button>
         </>
       }

@@ -3,7 +3,7 @@ import { durationWords, FORM_UNITS, type FormUnit } from '../lib/duration';
 import { count } from '../lib/format';
 import { money } from '../lib/money';
 import { usePrefs } from '../lib/prefs';
-import { readCount, readPercent, readSequence } from '../lib/typed/count';
+import { readCount, readIncrement, readPercent, readSequence } from '../lib/typed/count';
 import { durationsWords, readDuration, readDurations } from '../lib/typed/duration';
 import { readMoney } from '../lib/typed/money';
 import { readRate } from '../lib/typed/rate';
@@ -131,6 +131,10 @@ export function RateField({ size, ...props }: Props & { size: boolean }) {
 
 export function SequenceField(props: Props) {
   return <TypedField {...props} reading={readSequence(props.value)} words={count} />;
+}
+
+export function IncrementField(props: Props) {
+  return <TypedField {...props} reading={readIncrement(props.value)} words={count} worded />;
 }
 
 export function PercentField(props: Props) {

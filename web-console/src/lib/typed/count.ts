@@ -50,6 +50,20 @@ export function readSequence(text: string): Reading<string> {
   );
 }
 
+/** A count with a sign and of any size, as the decimal text that the API takes. */
+export function readIncrement(typed: string): Reading<string> {
+  const [, sign = '', amount = ''] = /^([-−+]?) ?(.*)$/.exec(tidy(typed)) ?? [];
+  const minus = sign === '' || sign === '+' ? '' : '-';
+  if (sign && /^[-−+]/.test(amount)) return wrong(`${tidy(typed)} has two signs.`);
+  const reading = readWhole(amount, 10n ** 1000n);
+  if (reading.state === 'ambiguous')
+    return ambiguous(
+      tidy(typed),
+      reading.choices.map((choice) => minus + choice),
+    );
+  return andThen(reading, (whole) => value(whole ? minus + whole.toString() : '0'));
+}
+
 /** A whole percentage up to 100, with or without its sign. */
 export function readPercent(text: string): Reading<number> {
   const tidied = tidy(text);

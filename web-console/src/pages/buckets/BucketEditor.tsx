@@ -26,7 +26,7 @@ import { allRead } from '../../lib/typed/reading';
 import { ConfirmEdit, type PendingEdit } from '../streams/ConfirmEdit';
 import { DryRunImpact } from '../streams/DryRunImpact';
 
-const FIELD_OF: Record<string, keyof BucketForm> = { name: 'name', history: 'history', ttl: 'ttl', max_value_size: 'maxValue', max_bytes: 'maxBytes', limit_marker_ttl: 'markerTtl', metadata: 'metadata' };
+const FIELD_OF: Record<string, keyof BucketForm> = { name: 'name', history: 'history', ttl: 'ttl', max_value_size: 'maxValue', max_bytes: 'maxBytes', limit_marker_ttl: 'markerTtl', metadata: 'metadata', mirror: 'mirror', sources: 'sources' };
 
 function reasonsOf(error: ApiError): Partial<Record<keyof BucketForm, string>> {
   const reasons: Partial<Record<keyof BucketForm, string>> = {};

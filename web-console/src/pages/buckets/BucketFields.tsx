@@ -1,17 +1,16 @@
 import type { UseFormReturnType } from '@mantine/form';
 import type { BucketForm } from '../../lib/bucket-model';
 import { textProps, unitProps } from '../../lib/form-input';
-import { CheckField, Locked, More, TextField } from '../../ui/FormFields';
+import { CheckField, More, TextField } from '../../ui/FormFields';
 import { MediumField, MetadataField, NameField, NodeTagsField, ReplicasField } from '../streams/SharedFields';
 import { CountField, DurationField, SizeField } from '../../ui/TypedFields';
-import { BROKER_HAS } from '../../lib/broker-features';
+import { OriginFields, setOrigins } from '../origins/OriginFields';
 
 export type BucketFormApi = UseFormReturnType<BucketForm & Record<string, unknown>>;
 
 export function BucketFields({ form, taken, editing }: { form: BucketFormApi; taken: boolean; editing: boolean }) {
   const values = form.values;
   const kv = values.kind === 'kv';
-  const mirrors = BROKER_HAS.mirrors || values.mirror !== '';
   return (
     <>
       <div className="form-group">
@@ -22,6 +21,14 @@ export function BucketFields({ form, taken, editing }: { form: BucketFormApi; ta
           <MetadataField {...textProps(form, 'metadata')} />
         </div>
       </div>
+      {kv ? (
+        <div className="form-group">
+          <h2>Input</h2>
+          <div>
+            <OriginFields of="bucket" value={values} errors={form.errors} editing={editing} onChange={(change) => setOrigins(form, change)} />
+          </div>
+        </div>
+      ) : null}
       <div className="form-group">
         <h2>Keeps</h2>
         <div>
@@ -32,9 +39,8 @@ export function BucketFields({ form, taken, editing }: { form: BucketFormApi; ta
             <SizeField label="Size" help="Then writes are refused." {...textProps(form, 'maxBytes')} {...unitProps(form, 'maxBytesUnit')} />
           </div>
           {kv ? (
-            <More title={mirrors ? 'Markers of what ended, mirror' : 'Markers of what ended'} open={values.markerTtl !== '' || (values.mirror !== '' && !editing)}>
+            <More title="Markers of what ended" open={values.markerTtl !== ''}>
               <DurationField label="Leave a marker for" placeholder="no marker" help="Where a value ends by its age, so that watchers hear of it." {...textProps(form, 'markerTtl')} {...unitProps(form, 'markerTtlUnit')} />
-              {!mirrors ? null : editing ? <Locked label="Mirror of" value={values.mirror || 'none'} why="Fixed when the bucket is made." /> : <TextField form={form} path="mirror" label="Mirror of bucket" mono optional />}
             </More>
           ) : null}
         </div>

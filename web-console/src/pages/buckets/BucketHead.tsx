@@ -61,6 +61,11 @@ export function BucketHead({ account, kind, bucket, blocked }: { account: string
             <Link to="/accounts/$account/streams/$stream" params={{ account, stream: bucket.stream_name }}>
               Stream behind it
             </Link>
+            {kind === 'kv' ? (
+              <Link to="/accounts/$account/streams/$stream" params={{ account, stream: bucket.stream_name }} search={{ tab: 'sharing' }}>
+                Share for mirroring
+              </Link>
+            ) : null}
             {bucket.description ? <span>{bucket.description}</span> : null}
           </>
         }

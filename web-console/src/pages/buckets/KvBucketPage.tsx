@@ -11,6 +11,7 @@ import { KeysHint } from '../../ui/KeysHint';
 import { Listing } from '../../ui/Listing';
 import { Empty, NoMatch } from '../../ui/states';
 import { useTableKeys } from '../../ui/use-table-keys';
+import { OriginsSection } from '../origins/OriginsSection';
 import { BucketHead } from './BucketHead';
 import { isMissing, NoBucket } from './NoBucket';
 import { EntryViewer } from './EntryViewer';
@@ -32,7 +33,7 @@ export function KvBucketPage() {
   const [adding, setAdding] = useState(false);
   const filter = useRef<HTMLInputElement>(null);
   const noBucket = useDenied('kv:write');
-  const no = useDenied('messages:write');
+  const no = useDenied('messages:write') ?? (bucket.data?.mirror ? 'A mirror takes no writes. Write to its origin, or promote it.' : null);
   const go = (change: { q?: string | undefined; key?: string | undefined }) =>
     void navigate({
       to: '/accounts/$account/kv/$bucket',
@@ -59,6 +60,7 @@ export function KvBucketPage() {
       {(data) => (
         <>
           <BucketHead account={account} kind="kv" bucket={data} blocked={noBucket} />
+          <OriginsSection of={data} />
           <div className="toolbar">
             <span className="input quiet fill" style={{ width: 320 }}>
               <input ref={filter} className="mono" aria-label="Filter keys" placeholder="Filter keys; * and > match tokens" value={search.q ?? ''} onChange={(event) => go({ q: event.target.value })} />
@@ -73,9 +75,15 @@ export function KvBucketPage() {
             isEmpty={() => rows.length === 0 && wanted === '' && chosen === null}
             empty={
               <Empty title="No key yet" drawing={false}>
-                <p className="ink2">A key is a subject: limits.daily and limits.monthly share a branch that can be watched at once.</p>
-                <Command>{natsCommand('kv put', [name, 'limits.daily', '100'])}</Command>
-                {add}
+                {data.mirror ? (
+                  <p className="ink2">The keys of {data.mirror.name} show up here once they are copied.</p>
+                ) : (
+                  <>
+                    <p className="ink2">A key is a subject: limits.daily and limits.monthly share a branch that can be watched at once.</p>
+                    <Command>{natsCommand('kv put', [name, 'limits.daily', '100'])}</Command>
+                    {add}
+                  </>
+                )}
               </Empty>
             }
           >

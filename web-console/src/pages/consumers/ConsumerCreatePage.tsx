@@ -13,6 +13,7 @@ import { PageHead } from '../../ui/Page';
 import { StateMark } from '../../ui/StateMark';
 import { noteDone } from '../../ui/done-notes';
 import { ConsumerFields, type ConsumerFormApi, consumerReasons } from './ConsumerFields';
+import { useDeadLetterStream } from './DeadLetterFields';
 import { allRead } from '../../lib/typed/reading';
 
 export function ConsumerCreatePage() {
@@ -21,12 +22,13 @@ export function ConsumerCreatePage() {
   const refresh = useRefresh();
   const streamQuery = useStream(account, stream);
   const consumers = useConsumers(account, stream);
+  const deadLetterStream = useDeadLetterStream();
   const [busy, setBusy] = useState(false);
   const [failure, setFailure] = useState<ApiError | null>(null);
   // Kept only when the answer got lost: pressing again then repeats the call instead of making a second one.
   const [unanswered, setUnanswered] = useState<{ config: string; key: string } | null>(null);
   const form = useForm<ConsumerForm & Record<string, unknown>>({
-    initialValues: { ...EMPTY_CONSUMER },
+    initialValues: { ...EMPTY_CONSUMER, stream },
     validateInputOnBlur: true,
     validate: (values) => consumerErrors(values),
   }) as ConsumerFormApi;
@@ -47,8 +49,9 @@ export function ConsumerCreatePage() {
         params: { path: { account, stream }, header: { 'Idempotency-Key': key } },
         body: config,
       });
+      const more = config.dead_letter_subject ? await deadLetterStream({ account, stream, consumer: config.name }) : '';
       await refresh('consumers', 'stream', 'streams', 'account');
-      noteDone(`Consumer ${config.name} created.`);
+      noteDone(`Consumer ${config.name} created.${more}`);
       await navigate({ to: '/accounts/$account/streams/$stream/consumers/$consumer', params: { account, stream, consumer: config.name } });
     } catch (error) {
       const failed = asApiError(error);

@@ -17,6 +17,7 @@ import { PageHead } from '../../ui/Page';
 import { Loading } from '../../ui/states';
 import { noteDone } from '../../ui/done-notes';
 import { ConsumerFields, type ConsumerFormApi, consumerReasons } from './ConsumerFields';
+import { useDeadLetterStream } from './DeadLetterFields';
 import { allRead } from '../../lib/typed/reading';
 import { removalOf } from '../../lib/removal';
 import { ConfirmEdit, type PendingEdit } from '../streams/ConfirmEdit';
@@ -42,6 +43,7 @@ function Editor({ start, account, onRestart }: { start: Consumer; account: strin
   const navigate = useNavigate();
   const refresh = useRefresh();
   const stream = useStream(account, start.stream_name);
+  const deadLetterStream = useDeadLetterStream();
   const [busy, setBusy] = useState(false);
   const [failure, setFailure] = useState<ApiError | null>(null);
   const [theirs, setTheirs] = useState<Consumer | null>(null);
@@ -70,8 +72,9 @@ function Editor({ start, account, onRestart }: { start: Consumer; account: strin
         if (removal) return setAsking({ changes: patch, etag, removal, forGood: [] });
       }
       await send(patch, etag, false);
-      await refresh('consumer', 'consumers');
-      noteDone(`Consumer ${start.name} changed: ${patch.map((change) => change.field).join(', ')}.`);
+      const more = patch.some(({ field, to }) => field === 'dead_letter_subject' && to) ? await deadLetterStream(path) : '';
+      await refresh('consumer', 'consumers', 'streams', 'dead-letter-consumers');
+      noteDone(`Consumer ${start.name} changed: ${patch.map((change) => change.field).join(', ')}.${more}`);
       await navigate({ to: '/accounts/$account/streams/$stream/consumers/$consumer', params: path });
     } catch (error) {
       const failed = asApiError(error);

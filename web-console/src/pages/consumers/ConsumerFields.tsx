@@ -22,6 +22,8 @@ const FIELD_OF: Record<string, keyof ConsumerForm> = {
   ack_wait: 'ackWait',
   backoff: 'backoff',
   max_deliver: 'maxDeliver',
+  dead_letter_subject: 'deadSubject',
+  key_token: 'keyToken',
   max_ack_pending: 'maxAckPending',
   opt_start_seq: 'startSeq',
   opt_start_time: 'startTime',
@@ -129,7 +131,7 @@ export function ConsumerFields({ form, streamName, stream, taken, editing }: Pro
         </div>
       </div>
       <Acknowledgement form={form} editing={editing} />
-      <PullOrPush form={form} editing={editing} />
+      <PullOrPush form={form} editing={editing} example={values.filters[0] ?? kept[0]} />
       <Lifetime form={form} editing={editing} streamReplicas={stream?.num_replicas ?? 1} />
     </>
   );

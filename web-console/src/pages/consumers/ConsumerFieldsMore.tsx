@@ -1,11 +1,11 @@
-import type { ConsumerForm } from '../../lib/consumer-model';
+import { type ConsumerForm, consumerReadings } from '../../lib/consumer-model';
 import { Choice, Field } from '../../ui/Field';
 import { CheckField, Locked, More, TextField } from '../../ui/FormFields';
 import { SubjectInput } from '../streams/SubjectInput';
 import type { ConsumerFormApi } from './ConsumerFields';
+import { DeadLetterFields } from './DeadLetterFields';
 import { textProps, unitProps } from '../../lib/form-input';
 import { CountField, DurationField, DurationsField, SizeField } from '../../ui/TypedFields';
-import { BROKER_HAS } from '../../lib/broker-features';
 import { durationWords } from '../../lib/duration';
 import { replicasOf } from '../../lib/replicas';
 import { readDuration } from '../../lib/typed/duration';
@@ -41,6 +41,7 @@ export function Acknowledgement({ form, editing }: Props) {
               <CountField label="Out for ack at once" help="Messages; then delivery pauses. Default 1,000." {...textProps(form, 'maxAckPending')} />
               <DurationsField label="Waits between tries" optional {...textProps(form, 'backoff')} placeholder="1s 30s 5m" help="In place of the wait for the ack; the last one repeats." />
             </div>
+            {values.ack === 'flow_control' ? null : <DeadLetterFields form={form} />}
           </>
         )}
       </div>
@@ -48,11 +49,69 @@ export function Acknowledgement({ form, editing }: Props) {
   );
 }
 
-export function PullOrPush({ form, editing }: Props) {
+const PRIORITY_HELP = {
+  none: 'Workers get messages in turn.',
+  overflow: 'A worker that pulls with a threshold gets messages only while the backlog is above it.',
+  pinned_client: 'One worker gets all messages; another takes over when it goes silent.',
+  prioritized: 'Pulls with the lowest priority number are served first.',
+};
+
+function Priority({ form }: Pick<Props, 'form'>) {
   const values = form.values;
-  const priorities = BROKER_HAS.priorityGroups || (editing !== undefined && editing.priority !== 'none');
+  const choose = (priority: ConsumerForm['priority']) => {
+    form.setFieldValue('priority', priority);
+    if (priority !== 'none' && values.groups.length === 0) form.setFieldValue('groups', ['workers']);
+  };
+  return (
+    <>
+      <Choice
+        label="Priority"
+        value={values.priority}
+        onChange={choose}
+        options={[
+          { value: 'none', label: 'None' },
+          { value: 'overflow', label: 'Overflow' },
+          { value: 'pinned_client', label: 'One pinned client' },
+          { value: 'prioritized', label: 'By priority' },
+        ]}
+        help={PRIORITY_HELP[values.priority]}
+      />
+      {values.priority === 'none' ? null : (
+        <Field label="Priority group" error={form.errors.groups} help="Every pull has to name it.">
+          {(id, described) => (
+            <SubjectInput id={id} describedBy={described} subjects={values.groups} wrong={Boolean(form.errors.groups)} plain placeholder="" onChange={(groups) => form.setFieldValue('groups', groups)} />
+          )}
+        </Field>
+      )}
+      {values.priority === 'pinned_client' ? (
+        <DurationField label="Unpin after silence of" placeholder="120" {...textProps(form, 'priorityTimeout')} {...unitProps(form, 'priorityTimeoutUnit')} />
+      ) : null}
+    </>
+  );
+}
+
+/** `example` is a subject of the consumer, to show which token is the key. */
+function KeyToken({ form, example }: Pick<Props, 'form'> & { example: string | undefined }) {
+  const token = valueOf(consumerReadings(form.values).keyToken);
+  const tokens = example?.split('.') ?? [];
+  const key = token ? tokens[token - 1] : undefined;
+  const same = key && key !== '*' && key !== '>' ? ` In ${example} that is always ${key}, so all those messages share one key.` : '';
+  const beyond = token && example && !key && tokens.at(-1) !== '>' ? ` ${example} has no token ${token}.` : '';
+  return (
+    <CountField
+      label="Order by key: subject token"
+      optional
+      placeholder="no order"
+      help={`One message at a time for each value of this token, with any number of workers. In orders.eu.4711, token 3 is 4711.${same}${beyond}`}
+      {...textProps(form, 'keyToken')}
+    />
+  );
+}
+
+export function PullOrPush({ form, editing, example }: Props & { example: string | undefined }) {
+  const values = form.values;
   const heartbeat = valueOf(readDuration(values.heartbeat, values.heartbeatUnit));
-  const pullSet = values.maxBatch !== '' || values.maxBytes !== '' || values.maxExpires !== '' || values.priority !== 'none';
+  const pullSet = values.maxBatch !== '' || values.maxBytes !== '' || values.maxExpires !== '';
   return (
     <div className="form-group">
       <h2>Delivery</h2>
@@ -71,8 +130,10 @@ export function PullOrPush({ form, editing }: Props) {
             ]}
           />
         )}
+        {values.ack === 'explicit' ? <KeyToken form={form} example={example} /> : null}
+        {values.type === 'pull' ? <Priority form={form} /> : null}
         {values.type === 'pull' ? (
-          <More title={priorities ? 'Limits of a pull, priority groups' : 'Limits of a pull'} open={pullSet}>
+          <More title="Limits of a pull" open={pullSet}>
             <div className="pair">
               {editing ? (
                 <Locked label="Pulls that may wait" value={values.maxWaiting || '512'} why="Fixed when the consumer is made." />
@@ -83,30 +144,6 @@ export function PullOrPush({ form, editing }: Props) {
               <SizeField label="Bytes a pull" unit="B" {...textProps(form, 'maxBytes')} />
               <DurationField label="Longest wait of a pull" {...textProps(form, 'maxExpires')} {...unitProps(form, 'maxExpiresUnit')} />
             </div>
-            {priorities ? (
-              <Choice
-                label="Priority"
-                value={values.priority}
-                onChange={(value) => form.setFieldValue('priority', value)}
-                options={[
-                  { value: 'none', label: 'None' },
-                  { value: 'overflow', label: 'Overflow' },
-                  { value: 'pinned_client', label: 'One pinned client' },
-                  { value: 'prioritized', label: 'By priority' },
-                ]}
-                help="Which of several clients gets messages first."
-              />
-            ) : null}
-            {values.priority === 'none' ? null : (
-              <Field label="Groups" error={form.errors.groups}>
-                {(id, described) => (
-                  <SubjectInput id={id} describedBy={described} subjects={values.groups} wrong={Boolean(form.errors.groups)} plain placeholder="workers" onChange={(groups) => form.setFieldValue('groups', groups)} />
-                )}
-              </Field>
-            )}
-            {values.priority === 'pinned_client' ? (
-              <DurationField label="Unpin after silence of" placeholder="120" {...textProps(form, 'priorityTimeout')} {...unitProps(form, 'priorityTimeoutUnit')} />
-            ) : null}
           </More>
         ) : (
           <>
@@ -151,7 +188,7 @@ export function Lifetime({ form, editing, streamReplicas }: Props & { streamRepl
             onChange={(value) => form.setFieldValue('replicas', value)}
             options={[{ value: '0' as const, label: 'As the stream' }, ...replicas.map((value) => ({ value, label: value }))]}
           />
-          <CheckField checked={values.memory} onChange={(checked) => form.setFieldValue('memory', checked)} text="Keep its state in memory only" help="Faster; its place is lost when its nodes restart." fixed={editing ? 'Fixed when the consumer is made.' : undefined} />
+          <CheckField checked={values.memory} onChange={(checked) => form.setFieldValue('memory', checked)} text="Keep its state in memory only" help="Faster; its place is lost when its nodes restart." error={form.errors.memory} fixed={editing ? 'Fixed when the consumer is made.' : undefined} />
         </More>
       </div>
     </div>

@@ -8,10 +8,11 @@ import { asApiError } from '../../api/error';
 import { useConsumer, useRefresh, useStream } from '../../api/queries';
 import type { Consumer, Stream } from '../../api/types';
 import { configValue } from '../../lib/config-words';
-import { durationShort, parseDuration } from '../../lib/duration';
-import { big, count, dateTime, exactTime, fromNow, lastTime, rate, span } from '../../lib/format';
+import { durationShort } from '../../lib/duration';
+import { big, count, exactTime, lastTime, rate } from '../../lib/format';
 import { usePrefs } from '../../lib/prefs';
-import { atAckLimit, consumerFinding, filtersOf } from '../../lib/stream-words';
+import { atAckLimit } from '../../lib/consumer-stall';
+import { consumerFinding, filtersOf } from '../../lib/stream-words';
 import { timeline } from '../../lib/timeline';
 import { useNow } from '../../lib/use-now';
 import { useRates } from '../../lib/use-rates';
@@ -27,9 +28,14 @@ import { SeqTimeline } from '../../ui/SeqTimeline';
 import { CopyTerraform } from '../../ui/Terraform';
 import { StateMark } from '../../ui/StateMark';
 import { SubjectList } from '../../ui/SubjectChip';
-import { Loading, Note, Reconnecting } from '../../ui/states';
+import { Loading, Reconnecting } from '../../ui/states';
 import { noteDone } from '../../ui/done-notes';
+import { RedriveNote } from '../dead-letters/RedriveNote';
+import { AnswersSection } from './AnswersSection';
 import { PauseDialog, resume } from './PauseDialog';
+import { PendingSection } from './PendingSection';
+import { PinsSection } from './PinsSection';
+import { StallNote } from './StallNote';
 import { ResetDialog } from './ResetDialog';
 import { natsCommand } from '../../lib/shell';
 import { removalFigures, removalOf } from '../../lib/removal';
@@ -41,7 +47,12 @@ const SETTINGS: [keyof Consumer, string][] = [
   ['ack_wait', 'Ack wait'],
   ['backoff', 'Backoff'],
   ['max_deliver', 'Max deliveries'],
+  ['dead_letter_subject', 'Dead letters on'],
   ['max_ack_pending', 'Max ack pending'],
+  ['key_token', 'Ordered by token'],
+  ['priority_policy', 'Priority'],
+  ['priority_groups', 'Priority groups'],
+  ['priority_timeout', 'Unpinned after'],
   ['max_waiting', 'Max waiting pulls'],
   ['max_batch', 'Max batch'],
   ['max_expires', 'Max pull wait'],
@@ -206,18 +217,8 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
         }
       />
       {failure ? <ErrorPanel what="The consumer was not resumed" error={asApiError(failure)} onRetry={() => void onResume()} /> : null}
-      {limit && !stale ? (
-        <Note tone="watch" title={`It may hold ${count(consumer.max_ack_pending ?? 0)} messages out for ack, and all ${count(consumer.num_ack_pending)} are out.`}>
-          Nothing more is delivered until one comes back.{' '}
-          {consumer.ack_floor.last_active ? `Last acknowledged ${fromNow(consumer.ack_floor.last_active, now)}.` : 'Nothing has been acknowledged yet.'} Messages whose ack wait of{' '}
-          {durationShort(consumer.ack_wait)} runs out are delivered again. No message is lost.
-        </Note>
-      ) : null}
-      {consumer.paused && !stale ? (
-        <Note tone="held" title={`Paused${consumer.pause_until ? ` until ${dateTime(consumer.pause_until, zone)}` : ''}.`}>
-          Clients stay connected and get nothing{parseDuration(consumer.pause_remaining) ? ` for another ${span(parseDuration(consumer.pause_remaining) ?? 0)}` : ''}. The stream goes on filling.
-        </Note>
-      ) : null}
+      {stale ? null : <StallNote consumer={consumer} />}
+      <RedriveNote account={account} stream={stream.name} consumer={consumer.name} redrive={consumer.status?.redrive} />
       <Section
         first
         title={
@@ -287,6 +288,8 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
               </tbody>
             </table>
           </Section>
+          {consumer.priority_policy === 'pinned_client' ? <PinsSection consumer={consumer} /> : null}
+          {consumer.ack_policy === 'none' ? null : <PendingSection consumer={consumer} />}
           <Section title="The same from a terminal" aside="both only read">
             <div className="stack" style={{ maxWidth: 640 }}>
               <Command>{natsCommand('consumer info', [stream.name, consumer.name])}</Command>
@@ -294,18 +297,21 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
             </div>
           </Section>
         </div>
-        <Section title="Settings">
-          <dl className="pairs">
-            {SETTINGS.filter(([field]) => consumer[field] !== undefined && consumer[field] !== null && consumer[field] !== '').map(([field, label]) => (
-              <div key={label} style={{ display: 'contents' }}>
-                <dt>{label}</dt>
-                <dd>{configValue(String(field), consumer[field])}</dd>
-              </div>
-            ))}
-            <dt>Created</dt>
-            <dd>{exactTime(consumer.created_at, zone)}</dd>
-          </dl>
-        </Section>
+        <div>
+          {consumer.ack_policy === 'none' ? null : <AnswersSection consumer={consumer} />}
+          <Section title="Settings">
+            <dl className="pairs">
+              {SETTINGS.filter(([field]) => consumer[field] !== undefined && consumer[field] !== null && consumer[field] !== '').map(([field, label]) => (
+                <div key={label} style={{ display: 'contents' }}>
+                  <dt>{label}</dt>
+                  <dd>{configValue(String(field), consumer[field])}</dd>
+                </div>
+              ))}
+              <dt>Created</dt>
+              <dd>{exactTime(consumer.created_at, zone)}</dd>
+            </dl>
+          </Section>
+        </div>
       </div>
       <PauseDialog account={account} consumer={consumer} opened={dialog === 'pause'} onClose={() => setDialog(null)} />
       <ResetDialog account={account} consumer={consumer} stream={stream} opened={dialog === 'reset'} onClose={() => setDialog(null)} />

@@ -15,7 +15,7 @@ const ALL = { 'page[size]': 500 } as const;
 async function gather(account: Account, project: Project): Promise<Item[]> {
   const path = { account: account.id };
   const params = { path, query: ALL };
-  const [groups, users, streams, kv, objects, exports, imports, revocations] = await Promise.all([
+  const [groups, users, streams, kv, objects, exports, imports, streamShares, revocations] = await Promise.all([
     api.GET('/v1/accounts/{account}/signing-key-groups', { params }).then((answer) => body(answer).data),
     api.GET('/v1/accounts/{account}/users', { params }).then((answer) => body(answer).data),
     api.GET('/v1/accounts/{account}/streams', { params }).then((answer) => body(answer).data),
@@ -23,6 +23,7 @@ async function gather(account: Account, project: Project): Promise<Item[]> {
     api.GET('/v1/accounts/{account}/objects', { params }).then((answer) => body(answer).data),
     api.GET('/v1/accounts/{account}/exports', { params }).then((answer) => body(answer).data),
     api.GET('/v1/accounts/{account}/imports', { params }).then((answer) => body(answer).data),
+    api.GET('/v1/accounts/{account}/stream-shares', { params }).then((answer) => body(answer).data),
     api.GET('/v1/accounts/{account}/revocations', { params }).then((answer) => body(answer).data),
   ]);
   const buckets = new Set([...kv, ...objects].map((bucket) => bucket.stream_name));
@@ -46,6 +47,7 @@ async function gather(account: Account, project: Project): Promise<Item[]> {
     for (const object of shares.filter((share) => share.state !== 'revoked')) items.push({ kind: 'share', object });
   }
   for (const object of imports) items.push({ kind: 'import', object });
+  for (const object of streamShares) items.push({ kind: 'stream_share', object });
   for (const object of revocations) items.push({ kind: 'user_revocation', object });
   return items;
 }

@@ -4,19 +4,15 @@ import { api, dryBody } from '../../api/client';
 import { useRefresh, useTree } from '../../api/queries';
 import { useShares } from '../../api/resources';
 import type { Export, Share } from '../../api/types';
-import type { FormUnit } from '../../lib/duration';
 import { count, exactTime, fromNow } from '../../lib/format';
 import { impactRows } from '../../lib/impact-words';
 import { usePrefs } from '../../lib/prefs';
-import { lifeDuration, lifeProblem } from '../../lib/scopes';
 import { accountName } from '../../lib/sharing-model';
 import { useCall } from '../../lib/use-call';
 import { useNow } from '../../lib/use-now';
 import { Button } from '../../ui/Button';
 import { DangerDialog } from '../../ui/DangerDialog';
-import { Choice } from '../../ui/Field';
 import { FormDialog } from '../../ui/FormDialog';
-import { CheckField, PlainField, SelectField } from '../../ui/FormFields';
 import { Listing } from '../../ui/Listing';
 import { RowButton } from '../../ui/RowButton';
 import { ShortKey } from '../../ui/ShortKey';
@@ -26,7 +22,7 @@ import { CopyTerraform } from '../../ui/Terraform';
 import { Exact } from '../../ui/Tip';
 import { noteDone } from '../../ui/done-notes';
 import { useTableKeys } from '../../ui/use-table-keys';
-import { DurationField } from '../../ui/TypedFields';
+import { useShareTarget } from './use-share-target';
 
 const SHARE_STATE: Record<Share['state'], [State, string]> = {
   offered: ['work', 'waits for the other account'],
@@ -204,20 +200,8 @@ function Detail({ entry, blocked, onEdit, onDelete }: { entry: Export; blocked: 
 
 function OfferDialog({ entry, shares, onClose }: { entry: Export; shares: readonly Share[]; onClose: () => void }) {
   const refresh = useRefresh();
-  const tree = useTree();
   const call = useCall();
-  const alone = !(tree.data ?? []).some(({ account }) => account.id !== entry.account_id);
-  const [to, setTo] = useState<'own' | 'other'>(alone ? 'other' : 'own');
-  const [target, setTarget] = useState('');
-  const [key, setKey] = useState('');
-  const [accept, setAccept] = useState(true);
-  const [ends, setEnds] = useState(false);
-  const [life, setLife] = useState('90');
-  const [unit, setUnit] = useState<FormUnit>('days');
-  const keyWrong = key && !/^A[A-Z2-7]{55}$/.test(key.trim()) ? 'A public account key is 56 characters long and starts with A.' : null;
-  const lifeWrong = ends ? lifeProblem(life, unit, 3650) : null;
-  const free = (tree.data ?? []).filter(({ account }) => account.id !== entry.account_id && !shares.some((share) => share.target_account_id === account.id && share.state !== 'revoked'));
-  const blocked = to === 'own' ? (target ? lifeWrong : 'Choose an account.') : (keyWrong ?? (key ? lifeWrong : 'The public key of the account is needed.'));
+  const target = useShareTarget(entry.account_id, shares.filter((share) => share.state !== 'revoked').map((share) => share.target_account_id));
   return (
     <FormDialog
       opened
@@ -229,11 +213,10 @@ function OfferDialog({ entry, shares, onClose }: { entry: Export; shares: readon
       }
       lead="The account may import it from then on."
       act="Share with account"
-      blocked={blocked}
+      blocked={target.blocked}
       call={call}
       onSubmit={async () => {
-        const expiry = ends ? { expires_in: lifeDuration(life, unit) } : {};
-        const body = to === 'own' ? { target_account_id: target, auto_accept: accept, ...expiry } : { target_public_key: key.trim(), ...expiry };
+        const body = target.body();
         const done = await call.run(async (idempotency) => {
           await api.POST('/v1/exports/{export}/shares', { params: { path: { export: entry.id }, header: { 'Idempotency-Key': idempotency } }, body });
           await refresh('shares', 'exports');
@@ -243,31 +226,7 @@ function OfferDialog({ entry, shares, onClose }: { entry: Export; shares: readon
         onClose();
       }}
     >
-      <Choice
-        label="With"
-        value={to}
-        onChange={setTo}
-        options={[
-          { value: 'own', label: 'An account of ours' },
-          { value: 'other', label: 'An account of another organisation' },
-        ]}
-      />
-      {to === 'own' ? (
-        <>
-          <SelectField
-            label="Account"
-            mono
-            value={target}
-            onChange={setTarget}
-            options={[{ value: '', label: free.length ? 'Choose' : alone ? 'You have no other account' : 'Every account has a share already' }, ...free.map(({ account, project }) => ({ value: account.id, label: `${account.name}, ${project.name}` }))]}
-          />
-          <CheckField checked={accept} onChange={setAccept} text="Accept at once in its name" />
-        </>
-      ) : (
-        <PlainField label="Public key of the account" mono value={key} onChange={setKey} error={keyWrong} placeholder="A…" help="Its people find it under Connect." />
-      )}
-      <CheckField checked={ends} onChange={setEnds} text="It ends by itself" />
-      {ends ? <DurationField label="Ends after" placeholder="" value={life} unit={unit} error={lifeWrong} onChange={setLife} onUnit={setUnit} help="Imports stop then." /> : null}
+      {target.fields}
     </FormDialog>
   );
 }

@@ -1,12 +1,13 @@
 import { IconPlus } from '@tabler/icons-react';
 import { useNavigate, useParams, useSearch } from '@tanstack/react-router';
 import { useState } from 'react';
+import { useStreamOffers } from '../../api/mirrors';
 import { useExports, useImports, useOffers } from '../../api/resources';
 import type { Export, Import, Offer } from '../../api/types';
 import { useDenied } from '../../frame/permissions';
 import { Button } from '../../ui/Button';
 import { Listing } from '../../ui/Listing';
-import { PageHead } from '../../ui/Page';
+import { PageHead, Section } from '../../ui/Page';
 import { PageTabs } from '../../ui/Tabs';
 import { Empty } from '../../ui/states';
 import { ExportDialog } from './ExportDialog';
@@ -14,6 +15,8 @@ import { ExportsTable } from './ExportsTable';
 import { ImportDialog } from './ImportDialog';
 import { ImportsTable } from './ImportsTable';
 import { OffersTable } from './OffersTable';
+import { StreamOffers } from './StreamOffers';
+import { StreamShares } from './StreamShares';
 
 export function SharingPage() {
   const { account } = useParams({ from: '/accounts/$account/sharing' });
@@ -22,6 +25,7 @@ export function SharingPage() {
   const exports = useExports(account);
   const imports = useImports(account);
   const offers = useOffers(account);
+  const streamOffers = useStreamOffers(account);
   const no = useDenied('sharing:write');
   const [exporting, setExporting] = useState<Export | 'new' | null>(null);
   const [importing, setImporting] = useState<Import | 'new' | Offer | null>(null);
@@ -41,13 +45,13 @@ export function SharingPage() {
 
   return (
     <>
-      <PageHead tab="Sharing" title="Sharing" facts={<span>Accounts see nothing of each other. An export offers subjects; another account imports them.</span>} actions={add} />
+      <PageHead tab="Sharing" title="Sharing" facts={<span>Accounts see nothing of each other. An export offers subjects; another account imports them.</span>} actions={tab === 'streams' ? null : add} />
       <PageTabs
         label="Sharing"
-        tabs={{ Exports: undefined, Imports: 'imports', Offers: 'offers' }}
+        tabs={{ Exports: undefined, Imports: 'imports', Offers: 'offers', Streams: 'streams' }}
         chosen={tab}
-        counts={{ Exports: exports.data?.length, Imports: imports.data?.length, Offers: waiting || undefined }}
-        onChoose={(value) => void navigate({ to: '/accounts/$account/sharing', params: { account }, search: value ? { tab: value as 'imports' | 'offers' } : {}, replace: true })}
+        counts={{ Exports: exports.data?.length, Imports: imports.data?.length, Offers: waiting || undefined, Streams: streamOffers.data?.filter((offer) => offer.state === 'offered').length || undefined }}
+        onChoose={(value) => void navigate({ to: '/accounts/$account/sharing', params: { account }, search: value ? { tab: value as 'imports' | 'offers' | 'streams' } : {}, replace: true })}
       >
         {(name) =>
           name === 'Exports' ? (
@@ -64,6 +68,15 @@ export function SharingPage() {
             >
               {(rows) => <ExportsTable account={account} rows={rows} blocked={no} onEdit={setExporting} />}
             </Listing>
+          ) : name === 'Streams' ? (
+            <>
+              <Section first title="Shared with this account">
+                <StreamOffers account={account} />
+              </Section>
+              <Section title="Shared by this account">
+                <StreamShares account={account} empty={<p className="ink2">None. To let another account mirror a stream, open the stream and its tab Sharing.</p>} />
+              </Section>
+            </>
           ) : name === 'Imports' ? (
             <Listing
               query={imports}

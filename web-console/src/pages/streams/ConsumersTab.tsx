@@ -97,6 +97,11 @@ export function ConsumersTab({ account, stream }: { account: string; stream: Str
                       {consumer.name}
                     </Link>
                   </span>
+                  {finding.state === 'steady' ? null : (
+                    <div className="tiny ink3" style={{ padding: '0 0 4px 20px' }} aria-hidden="true">
+                      {finding.word}
+                    </div>
+                  )}
                 </td>
                 <td className="from-desk">{filtersOf(consumer).length ? <SubjectList subjects={filtersOf(consumer)} /> : <span className="ink3">all subjects</span>}</td>
                 <td className="ink2 from-desk from-wide">

@@ -1,19 +1,15 @@
-import { IconChevronDown, IconChevronUp, IconDownload, IconTrash } from '@tabler/icons-react';
+import { IconChevronDown, IconChevronUp, IconDownload } from '@tabler/icons-react';
 import { useMemo, useState } from 'react';
-import { api } from '../../api/client';
-import { messageQuery, useRefresh } from '../../api/queries';
+import { messageQuery } from '../../api/queries';
 import type { Message } from '../../api/types';
 import { bytes, count, exactTime } from '../../lib/format';
 import { bestView, hexDump, payloadBytes, payloadJson, payloadText, type PayloadView } from '../../lib/payload';
 import { usePrefs } from '../../lib/prefs';
-import { useDenied } from '../../frame/permissions';
 import { saveFile } from '../../lib/save-file';
 import { Button } from '../../ui/Button';
 import { CopyButton } from '../../ui/Copy';
-import { DangerDialog } from '../../ui/DangerDialog';
 import { Views } from '../../ui/Field';
 import { SubjectChip } from '../../ui/SubjectChip';
-import { noteDone } from '../../ui/done-notes';
 import { asApiError } from '../../api/error';
 import { useQuery } from '../../api/use-query';
 import { PayloadCode } from '../../ui/PayloadCode';
@@ -28,17 +24,16 @@ interface Props {
   message: Message;
   onNewer: (() => void) | null;
   onOlder: (() => void) | null;
-  onDeleted: () => void;
-  denyDelete: boolean;
+  /** Buttons after Copy and Download. */
+  actions: React.ReactNode;
+  /** Terms and values before the subject. */
+  facts?: React.ReactNode;
 }
 
 /** One message: where it stands, its headers, its payload in the form that shows most of it. */
-export function MessageViewer({ account, stream, message, onNewer, onOlder, onDeleted, denyDelete }: Props) {
+export function MessageViewer({ account, stream, message, onNewer, onOlder, actions, facts }: Props) {
   const { zone } = usePrefs();
-  const refresh = useRefresh();
-  const no = useDenied('streams:write');
   const [asked, setAsked] = useState<PayloadView | null>(null);
-  const [deleting, setDeleting] = useState(false);
   const whole = useQuery({ ...messageQuery(account, stream, message.seq), enabled: message.payload.truncated });
   const payload = (message.payload.truncated && whole.data?.payload) || message.payload;
   const json = useMemo(() => payloadJson(payload), [payload]);
@@ -64,20 +59,12 @@ export function MessageViewer({ account, stream, message, onNewer, onOlder, onDe
           <Button size="compact" square aria-label="Download payload" blocked={partial} onClick={() => saveAs(`${stream}-${message.seq}`, payloadBytes(payload))}>
             <IconDownload size={15} stroke={1.6} aria-hidden="true" />
           </Button>
-          <Button
-            size="compact"
-            square
-            look="danger"
-            aria-label="Delete message"
-            blocked={no ?? (denyDelete ? 'This stream forbids deleting single messages.' : null)}
-            onClick={() => setDeleting(true)}
-          >
-            <IconTrash size={15} stroke={1.6} aria-hidden="true" />
-          </Button>
+          {actions}
         </span>
       </div>
       <div className="viewer-body stack">
         <dl className="pairs">
+          {facts}
           <dt>Subject</dt>
           <dd>
             <SubjectChip subject={message.subject} />
@@ -124,22 +111,6 @@ export function MessageViewer({ account, stream, message, onNewer, onOlder, onDe
         </div>
         <PayloadCode key={message.seq} text={text} json={view === 'JSON'} label={`Payload as ${view}`} />
       </div>
-      <DangerDialog
-        opened={deleting}
-        onClose={() => setDeleting(false)}
-        act="Delete message"
-        name={message.seq}
-        impact={[{ what: 'Message', figure: bytes(message.size), more: message.subject }]}
-        consequence="Consumers that have not had it yet will not get it. There is no undo."
-        onConfirm={async () => {
-          await api.DELETE('/v1/accounts/{account}/streams/{stream}/messages/{seq}', {
-            params: { path: { account, stream, seq: message.seq } },
-          });
-          await refresh('messages', 'stream', 'streams');
-          onDeleted();
-          noteDone(`Message ${message.seq} deleted.`);
-        }}
-      />
     </div>
   );
 }

@@ -17,6 +17,7 @@ import { StateMark } from '../../ui/StateMark';
 import { SubjectChip } from '../../ui/SubjectChip';
 import { Empty, Loading, NoMatch } from '../../ui/states';
 import { useTableKeys } from '../../ui/use-table-keys';
+import { DeleteMessage } from './DeleteMessage';
 import { MessageViewer } from './MessageViewer';
 import { useQuery } from '../../api/use-query';
 import { natsCommand } from '../../lib/shell';
@@ -95,13 +96,14 @@ export function MessagesTab({ account, stream, search }: Props) {
   const seqWrong = from === 'sequence' ? problemOf(seqReading) : undefined;
   const subjectWrong = subjectText ? subjectProblem(subjectText) : null;
   const subjectSlip = subjectWrong ? null : subjectHint(subjectText);
+  const own = stream.mirror ? undefined : stream.subjects[0];
   const empty = stream.state.messages === '0';
 
-  if (empty && !query.isFetching && messages.length === 0) {
+  if (empty && !query.isPending && messages.length === 0) {
     return (
       <Empty title="No message yet">
-        <p className="ink2">What is published on {stream.subjects.join(', ') || 'its subjects'} shows up here.</p>
-        <Command>{natsCommand('pub', [exampleSubject(stream.subjects[0] ?? 'orders.>'), '{"id":1}'])}</Command>
+        <p className="ink2">{own ? `What is published on ${stream.subjects.join(', ')}` : 'What it copies'} shows up here.</p>
+        {own ? <Command>{natsCommand('pub', [exampleSubject(own), stream.allow_msg_counter ? '' : '{"id":1}'], [stream.allow_msg_counter ? '--header=Nats-Incr:+1' : null])}</Command> : null}
       </Empty>
     );
   }
@@ -244,10 +246,9 @@ export function MessagesTab({ account, stream, search }: Props) {
                   account={account}
                   stream={stream.name}
                   message={shown}
-                  denyDelete={stream.deny_delete ?? false}
                   onNewer={neighbour('newer')}
                   onOlder={neighbour('older')}
-                  onDeleted={() => go({})}
+                  actions={<DeleteMessage account={account} stream={stream} message={shown} onDeleted={() => go({})} />}
                 />
               ) : (
                 <p className="viewer-body ink2" role="status">

@@ -6,7 +6,7 @@ import { api, dryBody, newIdempotencyKey } from '../../api/client';
 import { ApiError, asApiError } from '../../api/error';
 import { useAccount, useRefresh, useStream, useStreams } from '../../api/queries';
 import { streamCreateTabs } from '../../lib/code-tabs';
-import { EMPTY_SOURCE } from '../../lib/stream-form';
+import { EMPTY_SOURCE } from '../../lib/source-form';
 import { briefConfig, EMPTY_STREAM, fromStream, type StreamForm, streamErrors, toConfig } from '../../lib/stream-model';
 import { useHere } from '../../frame/here';
 import { replicasOf } from '../../lib/replicas';
@@ -18,7 +18,6 @@ import { Loading } from '../../ui/states';
 import { noteDone } from '../../ui/done-notes';
 import { StreamAside } from './StreamAside';
 import { overlapOf, StreamFields, type StreamFormApi } from './StreamFields';
-import { BROKER_HAS } from '../../lib/broker-features';
 
 const FIELD_OF: Record<string, keyof StreamForm> = {
   name: 'name',
@@ -38,6 +37,8 @@ const FIELD_OF: Record<string, keyof StreamForm> = {
   subject_delete_marker_ttl: 'markerTtl',
   discard_new_per_subject: 'discardPerSubject',
   first_seq: 'firstSeq',
+  allow_msg_counter: 'allowCounter',
+  allow_msg_schedules: 'allowSchedules',
   placement: 'placementCluster',
 };
 
@@ -65,8 +66,10 @@ function CopyOf({ account, from }: { account: string; from: string }) {
   const query = useStream(account, from);
   if (query.data) {
     // Two streams cannot share a subject, so the copy starts without any.
-    const sources = BROKER_HAS.mirrors ? [{ ...EMPTY_SOURCE, name: from }] : [];
-    const start = { ...fromStream(query.data), name: `${from}_2`, subjects: [], sources, sealed: false };
+    // A stream with schedules may have no sources, and a source would empty a work queue.
+    const copies = !query.data.allow_msg_schedules && query.data.retention !== 'workqueue';
+    const sources = copies ? [{ ...EMPTY_SOURCE, name: from }] : [];
+    const start = { ...fromStream(query.data), name: `${from}_2`, subjects: [], mirror: null, sources, sealed: false };
     return <Creator account={account} start={start} from={from} />;
   }
   if (query.error) return <ErrorPanel page what={`Stream ${from} could not be read`} error={asApiError(query.error)} onRetry={() => void query.refetch()} />;
@@ -92,7 +95,7 @@ function Creator({ account, start, from }: { account: string; start: StreamForm;
   const config = useMemo(() => toConfig(form.values), [form.values]);
   const others = streams.data?.data ?? [];
   const problems = streamErrors(form.values);
-  const overlap = overlapOf(form.values.subjects, others);
+  const overlap = overlapOf(config.subjects ?? [], others);
   const taken = others.some((other) => other.name === form.values.name);
   const complete = Object.keys(problems).length === 0 && !overlap && !taken;
   const dryRun = useDryRun(['stream', account, config], complete ? 'yes' : 'incomplete', async () =>
@@ -128,7 +131,7 @@ function Creator({ account, start, from }: { account: string; start: StreamForm;
   return (
     <>
       <PageHead tab="Create stream" title="Create stream" facts={
-          from && !BROKER_HAS.mirrors ? (
+          from && form.values.sources.length === 0 ? (
             <span>
               Starts with the settings of <span className="mono">{from}</span>. Its messages are not copied, and it needs subjects of its own.
             </span>

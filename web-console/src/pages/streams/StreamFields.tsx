@@ -2,17 +2,16 @@ import type { UseFormReturnType } from '@mantine/form';
 import { Link } from '@tanstack/react-router';
 import type { Stream } from '../../api/types';
 import { textProps, unitProps } from '../../lib/form-input';
-import { EMPTY_SOURCE, type StreamForm } from '../../lib/stream-form';
+import type { StreamForm } from '../../lib/stream-form';
 import { subjectsOverlap } from '../../lib/subject';
 import { Button } from '../../ui/Button';
 import { Choice, Field } from '../../ui/Field';
 import { CheckField, Locked, More, TextField } from '../../ui/FormFields';
 import { MetadataField, NameField } from './SharedFields';
-import { SourceBox, SourceList } from './SourceFields';
 import { GuardRails, StorageAndBehaviour } from './StreamFieldsMore';
 import { SubjectInput } from './SubjectInput';
 import { CountField, DurationField, SizeField } from '../../ui/TypedFields';
-import { BROKER_HAS } from '../../lib/broker-features';
+import { OriginFields, setOrigins } from '../origins/OriginFields';
 
 export type StreamFormApi = UseFormReturnType<StreamForm & Record<string, unknown>>;
 
@@ -62,60 +61,55 @@ function Identity({ form, others, editing }: Pick<Props, 'form' | 'others' | 'ed
 }
 
 function Input({ form, others, account, editing }: Props) {
-  const values = form.values;
-  const overlap = overlapOf(values.subjects, others);
-  const fed = values.mirror !== null || values.sources.length > 0;
-  const mirrors = BROKER_HAS.mirrors || fed;
   return (
     <div className="form-group">
       <h2>Input</h2>
       <div>
-        <Field
-          label="Subjects"
-          help={values.mirror ? 'None of its own: it follows the mirrored stream.' : 'Enter or comma adds one. * is one token, > is the rest.'}
-          error={
-            overlap ? (
-              <>
-                <span className="mono">{overlap.subject}</span> overlaps with a subject of{' '}
-                <Link to="/accounts/$account/streams/$stream" params={{ account, stream: overlap.stream }}>
-                  {overlap.stream}
-                </Link>
-                . Two streams cannot share a subject.{' '}
-                <Button size="compact" onClick={() => form.setFieldValue('subjects', values.subjects.filter((subject) => subject !== overlap.subject))}>
-                  Remove it here
-                </Button>
-              </>
-            ) : (
-              form.errors.subjects
-            )
-          }
-        >
-          {(id, described) => (
-            <SubjectInput id={id} describedBy={described} subjects={values.subjects} wrong={Boolean(overlap ?? form.errors.subjects)} onChange={(subjects) => form.setFieldValue('subjects', subjects)} />
-          )}
-        </Field>
-        <More title={mirrors ? 'Mirror, sources, subject transform' : 'Subject transform'} open={fed || values.transformDest !== ''}>
-          {editing?.mirror ? (
-            <Locked label="Mirror of" value={editing.mirror.name} why="Fixed: a stream that follows another one keeps following it." />
-          ) : editing || !mirrors ? null : values.mirror ? (
-            <SourceBox kind="Mirror" source={values.mirror} onChange={(mirror) => form.setFieldValue('mirror', mirror)} onRemove={() => form.setFieldValue('mirror', null)} />
-          ) : (
-            <div>
-              <Button size="compact" onClick={() => form.setFieldValue('mirror', { ...EMPTY_SOURCE })}>
-                Mirror another stream instead
-              </Button>
-            </div>
-          )}
-          {form.errors.mirror ? <p className="error-line">{form.errors.mirror}</p> : null}
-          {values.mirror || !mirrors ? null : <SourceList sources={values.sources} onChange={(sources) => form.setFieldValue('sources', sources)} />}
-          {form.errors.sources ? <p className="error-line">{form.errors.sources}</p> : null}
-          <div className="pair">
-            <TextField form={form} path="transformSrc" label="Transform subjects of" mono subject optional placeholder="orders.>" help="Empty takes every subject." />
-            <TextField form={form} path="transformDest" label="To" mono optional placeholder="archive.orders.>" />
-          </div>
-        </More>
+        <OriginFields of="stream" value={form.values} errors={form.errors} editing={editing !== undefined} onChange={(change) => setOrigins(form, change)}>
+          <OwnSubjects form={form} others={others} account={account} />
+        </OriginFields>
       </div>
     </div>
+  );
+}
+
+function OwnSubjects({ form, others, account }: Props) {
+  const values = form.values;
+  const overlap = overlapOf(values.subjects, others);
+  return (
+    <>
+      <Field
+        label="Subjects"
+        optional={values.sources.length > 0}
+        help="Enter or comma adds one. * is one token, > is the rest."
+        error={
+          overlap ? (
+            <>
+              <span className="mono">{overlap.subject}</span> overlaps with a subject of{' '}
+              <Link to="/accounts/$account/streams/$stream" params={{ account, stream: overlap.stream }}>
+                {overlap.stream}
+              </Link>
+              . Two streams cannot share a subject.{' '}
+              <Button size="compact" onClick={() => form.setFieldValue('subjects', values.subjects.filter((subject) => subject !== overlap.subject))}>
+                Remove it here
+              </Button>
+            </>
+          ) : (
+            form.errors.subjects
+          )
+        }
+      >
+        {(id, described) => (
+          <SubjectInput id={id} describedBy={described} subjects={values.subjects} wrong={Boolean(overlap ?? form.errors.subjects)} onChange={(subjects) => form.setFieldValue('subjects', subjects)} />
+        )}
+      </Field>
+      <More title="Subject transform" open={values.transformDest !== ''}>
+        <div className="pair">
+          <TextField form={form} path="transformSrc" label="Transform subjects of" mono subject optional placeholder="orders.>" help="Empty takes every subject." />
+          <TextField form={form} path="transformDest" label="To" mono optional placeholder="archive.orders.>" />
+        </div>
+      </More>
+    </>
   );
 }
 

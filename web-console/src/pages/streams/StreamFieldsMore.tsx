@@ -5,7 +5,6 @@ import { CheckField, Locked, More, TextField } from '../../ui/FormFields';
 import { MediumField, NodeTagsField, ReplicasField } from './SharedFields';
 import type { StreamFormApi } from './StreamFields';
 import { CountField, DurationField, SequenceField } from '../../ui/TypedFields';
-import { BROKER_HAS } from '../../lib/broker-features';
 
 interface Props {
   form: StreamFormApi;
@@ -15,7 +14,7 @@ interface Props {
 type Flag = 'compress' | 'allowDirect' | 'mirrorDirect' | 'allowRollup' | 'allowAtomic' | 'allowBatched' | 'allowCounter' | 'allowSchedules' | 'noAck' | 'denyDelete' | 'denyPurge' | 'protect' | 'sealed' | 'republishHeaders';
 
 function Check({ form, field, text, help, fixed }: { form: StreamFormApi; field: Flag; text: string; help: string; fixed?: string | undefined }) {
-  return <CheckField checked={form.values[field]} onChange={(checked) => form.setFieldValue(field, checked)} text={text} help={help} fixed={fixed} />;
+  return <CheckField checked={form.values[field]} onChange={(checked) => form.setFieldValue(field, checked)} text={text} help={help} fixed={fixed} error={form.errors[field]} />;
 }
 
 export function StorageAndBehaviour({ form, editing }: Props) {
@@ -62,13 +61,13 @@ export function StorageAndBehaviour({ form, editing }: Props) {
         <div>
           {check('allowDirect', 'Allow direct get', 'Clients read single messages without a consumer; this console does too.')}
           {check('allowRollup', 'Allow roll-up headers', 'A publisher may replace all earlier messages of a subject by one.')}
-          <More title="Acknowledgement, batches" open={values.noAck || values.allowAtomic || values.allowBatched || values.allowCounter || values.allowSchedules || values.mirrorDirect}>
+          {values.mirror ? check('mirrorDirect', 'Answer direct gets of the origin', 'Once it has caught up, the mirror shares the reads of its origin.') : null}
+          {check('allowSchedules', 'Allow schedules', 'The stream publishes messages at a time, at an interval or by a cron pattern. Allows roll-up headers too, and cannot be forbidden again.', editing?.allowSchedules ? 'Allowed, which cannot be taken back.' : undefined)}
+          {check('allowCounter', 'Keep counters', 'A message adds the number in its Nats-Incr header to the total of its subject.', editing ? stays : undefined)}
+          <More title="Acknowledgement, batches" open={values.noAck || values.allowAtomic || values.allowBatched}>
             {check('noAck', 'Do not acknowledge', 'Publishers get no answer and do not know whether a message is kept.')}
-            {BROKER_HAS.mirrors || editing?.mirrorDirect ? check('mirrorDirect', 'Answer direct gets of the mirrored stream', 'Only for a mirror.') : null}
             {check('allowAtomic', 'Allow atomic batches', 'A publisher may send several messages that are kept all or not at all.')}
             {check('allowBatched', 'Allow fast batches', 'A publisher may send many messages with few answers.')}
-            {BROKER_HAS.counters || editing?.allowCounter ? check('allowCounter', 'Messages are counters', 'A number is added to the last one of the subject.', editing ? stays : undefined) : null}
-            {BROKER_HAS.schedules || editing?.allowSchedules ? check('allowSchedules', 'Allow schedules', 'A message may be published again at a later time. Cannot be forbidden again.', editing?.allowSchedules ? 'Allowed, which cannot be taken back.' : undefined) : null}
           </More>
           <More title="Publish again what is kept" open={values.republishDest !== ''}>
             <div className="pair">

@@ -14,7 +14,7 @@ import { bytes, count, dateTime } from '../../lib/format';
 import { usePrefs } from '../../lib/prefs';
 import { briefConfig, fromStream } from '../../lib/stream-model';
 import { quorum } from '../../lib/quorum';
-import { keepsWords, streamFinding } from '../../lib/stream-words';
+import { fullness, keepsWords, streamFinding } from '../../lib/stream-words';
 import { useDenied } from '../../frame/permissions';
 import { useHere } from '../../frame/here';
 import { GuardedLink } from '../../frame/GuardedLink';
@@ -32,15 +32,19 @@ import { StateMark } from '../../ui/StateMark';
 import { SubjectList } from '../../ui/SubjectChip';
 import { Loading, Note, Reconnecting } from '../../ui/states';
 import { noteDone } from '../../ui/done-notes';
+import { OriginsSection } from '../origins/OriginsSection';
+import { CountersTab } from '../schedules/CountersTab';
+import { SchedulesTab } from '../schedules/SchedulesTab';
 import { ConfigTab } from './ConfigTab';
 import { ConsumersTab } from './ConsumersTab';
 import { HistoryTab } from './HistoryTab';
 import { MessagesTab } from './MessagesTab';
 import { PurgeDialog } from './PurgeDialog';
+import { SharingTab } from './SharingTab';
 import { StreamGauge } from './StreamGauge';
 import { SubjectsTab } from './SubjectsTab';
 
-const TABS = { Messages: undefined, Consumers: 'consumers', Subjects: 'subjects', Config: 'config', History: 'history' } as const;
+const TABS = { Messages: undefined, Consumers: 'consumers', Subjects: 'subjects', Schedules: 'schedules', Counters: 'counters', Sharing: 'sharing', Config: 'config', History: 'history' } as const;
 type TabName = keyof typeof TABS;
 
 export function StreamPage() {
@@ -109,7 +113,9 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
   const id = useId();
   const [dialog, setDialog] = useState<'purge' | 'delete' | null>(null);
   const finding = streamFinding(stream);
-  const tab = (Object.keys(TABS) as TabName[]).find((key) => TABS[key] === search.tab) ?? 'Messages';
+  const hidden = { Schedules: !stream.allow_msg_schedules, Counters: !stream.allow_msg_counter } as Partial<Record<TabName, boolean>>;
+  const tabs = (Object.keys(TABS) as TabName[]).filter((key) => !hidden[key]);
+  const tab = tabs.find((key) => TABS[key] === search.tab) ?? 'Messages';
   const name = stream.name;
   const { zone } = usePrefs();
   const no = useDenied('streams:write');
@@ -131,7 +137,13 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
         }
         facts={
           <>
-            <SubjectList subjects={stream.subjects} most={3} />
+            {stream.mirror ? (
+              <span>
+                Mirror of <span className="mono break">{stream.mirror.name}</span>
+              </span>
+            ) : stream.subjects.length ? (
+              <SubjectList subjects={stream.subjects} most={3} />
+            ) : null}
             <span>{keepsWords(stream)}</span>
             <span className="line">
               {stream.storage === 'file' ? 'File' : 'Memory'} storage <QuorumMark replicas={stream.num_replicas} cluster={stream.cluster} />
@@ -168,20 +180,22 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
         <Note tone="fault" title={replicas.means}>
           Writes go on once a majority of its nodes is back. The page shows what was known last.
         </Note>
-      ) : finding.state === 'fault' && !stale ? (
+      ) : stream.discard === 'new' && fullness(stream)?.percent === 100 && !stream.sealed && !stale ? (
         <Note tone="fault" title={`Publishing to ${name} is refused.`}>
           {bytes(stream.state.bytes)} in {count(stream.state.messages)} messages are all it may hold, and it refuses new ones when full. Raise the limit, purge, or let consumers work it off.
         </Note>
       ) : null}
       <div style={{ paddingBottom: 22 }}>
         <StreamGauge account={account} stream={stream} readAt={readAt} />
+        <Losses status={stream.status} />
       </div>
+      <OriginsSection of={stream} />
       <TabList
         id={id}
         label={`Parts of ${name}`}
-        names={Object.keys(TABS)}
+        names={tabs}
         chosen={tab}
-        counts={{ Consumers: stream.state.consumer_count, Subjects: stream.state.num_subjects }}
+        counts={{ Consumers: stream.state.consumer_count, Subjects: stream.state.num_subjects, Schedules: stream.status?.schedules ? count(stream.status.schedules.count) : undefined }}
         onChoose={(next) =>
           void navigate({
             to: '/accounts/$account/streams/$stream',
@@ -196,6 +210,9 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
         {tab === 'Messages' ? <MessagesTab key={`${search.subject}/${search.seq}`} account={account} stream={stream} search={search} /> : null}
         {tab === 'Consumers' ? <ConsumersTab account={account} stream={stream} /> : null}
         {tab === 'Subjects' ? <SubjectsTab account={account} stream={stream} /> : null}
+        {tab === 'Schedules' ? <SchedulesTab stream={stream} /> : null}
+        {tab === 'Counters' ? <CountersTab stream={stream} /> : null}
+        {tab === 'Sharing' ? <SharingTab account={account} stream={stream} /> : null}
         {tab === 'Config' ? <ConfigTab account={account} stream={stream} /> : null}
         {tab === 'History' ? <HistoryTab account={account} stream={stream} /> : null}
       </div>
@@ -246,6 +263,20 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
         }}
       />
     </>
+  );
+}
+
+/** What no publisher was told about. */
+function Losses({ status }: { status: Stream['status'] }) {
+  const { zone } = usePrefs();
+  if (!status) return null;
+  const refused = `Refused, with no reply subject to say so: ${count(status.refused_without_reply)}`;
+  return (
+    <p className="line wrap small ink3" style={{ marginTop: 12, gap: '0 20px' }}>
+      <span>Oldest dropped to make room: {count(status.discarded)}</span>
+      {status.refused_without_reply === '0' ? <span>{refused}</span> : <StateMark state="watch" className="wrap-words">{refused}</StateMark>}
+      {status.counted_since ? <span>Counted since {dateTime(status.counted_since, zone)}</span> : null}
+    </p>
   );
 }
 

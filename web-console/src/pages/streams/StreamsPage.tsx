@@ -242,6 +242,8 @@ export function StreamsPage() {
                           <span className="ink2">
                             mirror of <span className="mono">{stream.mirror.name}</span>
                           </span>
+                        ) : stream.subjects.length === 0 && stream.sources?.length ? (
+                          <span className="ink2">{plural(stream.sources.length, 'source')}</span>
                         ) : (
                           <SubjectList subjects={stream.subjects} />
                         )}

@@ -1,0 +1,84 @@
+import { api, body } from './client';
+import { ALL, useList } from './resources';
+import type { KvBucket, Stream, StreamOffer, StreamShare, StreamShareCreate } from './types';
+import { useWrite } from './use-write';
+
+const CHANGES = ['stream-shares', 'stream-offers', 'streams', 'stream', 'kv', 'kv-bucket', 'account'];
+const MERGE_PATCH = { 'Content-Type': 'application/merge-patch+json' };
+
+/** Makes a mirror an ordinary stream or bucket. A bucket has no subjects to choose. */
+export function usePromote(mirror: Stream | KvBucket) {
+  const account = mirror.account_id;
+  const header = { 'If-Match': mirror.etag };
+  return useWrite({
+    changes: CHANGES,
+    send: async (subjects: string[]) => {
+      if ('history' in mirror) {
+        const params = { path: { account, bucket: mirror.name }, header };
+        await api.PATCH('/v1/accounts/{account}/kv/{bucket}', { params, body: { mirror: null }, headers: MERGE_PATCH });
+      } else {
+        await api.PATCH('/v1/accounts/{account}/streams/{stream}', {
+          params: { path: { account, stream: mirror.name }, header },
+          body: { mirror: null, ...(subjects.length ? { subjects } : {}) },
+          headers: MERGE_PATCH,
+        });
+      }
+    },
+  });
+}
+
+/** Of one stream, or of the whole account. */
+export function useStreamShares(account: string, stream?: string) {
+  return useList(['stream-shares', account, stream], async () => {
+    const params = { path: { account }, query: { ...ALL, ...(stream ? { stream } : {}) } };
+    return body(await api.GET('/v1/accounts/{account}/stream-shares', { params })).data;
+  });
+}
+
+export function useStreamOffers(account: string, enabled = true) {
+  const params = { path: { account }, query: ALL };
+  const read = async () => body(await api.GET('/v1/accounts/{account}/stream-offers', { params })).data;
+  return useList(['stream-offers', account], read, enabled);
+}
+
+export function useShareStream(account: string) {
+  return useWrite({
+    changes: CHANGES,
+    send: (share: StreamShareCreate, header) =>
+      api.POST('/v1/accounts/{account}/stream-shares', { params: { path: { account }, header }, body: share }),
+  });
+}
+
+export function useRevokeStreamShare() {
+  return useWrite({
+    changes: CHANGES,
+    send: (share: StreamShare) =>
+      api.DELETE('/v1/stream-shares/{stream_share}', {
+        params: { path: { stream_share: share.id }, header: { 'If-Match': share.etag } },
+      }),
+  });
+}
+
+const pathOf = (offer: StreamOffer) => ({ account: offer.account_id, stream_share: offer.id });
+
+/** With a name, it also makes the mirror. */
+export function useAcceptStreamOffer(offer: StreamOffer) {
+  return useWrite({
+    changes: CHANGES,
+    send: (name: string | null, header) =>
+      api.POST('/v1/accounts/{account}/stream-offers/{stream_share}/actions/accept', {
+        params: { path: pathOf(offer), header },
+        body: name === null ? {} : { mirror: { name } },
+      }),
+  });
+}
+
+export function useDeclineStreamOffer() {
+  return useWrite({
+    changes: CHANGES,
+    send: (offer: StreamOffer, header) =>
+      api.POST('/v1/accounts/{account}/stream-offers/{stream_share}/actions/decline', {
+        params: { path: pathOf(offer), header },
+      }),
+  });
+}
