@@ -40,3 +40,10 @@ it('shows names with and without escapes', () => {
   expect(sentence('stream.deleted', '/v1/accounts/a/streams/Auftr%C3%A4ge')).toBe('Stream Aufträge deleted');
   expect(sentence('stream.deleted', '/v1/accounts/a/streams/50%')).toBe('Stream 50% deleted');
 });
+
+it('says whose dead letters were redriven, and where they were discarded', () => {
+  const consumer = '/v1/accounts/acct_1/streams/JOBS/consumers/worker';
+  expect(sentence('dead_letters.redriven', consumer)).toBe('Dead letters of worker redriven');
+  expect(sentence('dead_letters.redrive_cancelled', consumer, {}, 'failure')).toBe('Redrive of worker not cancelled');
+  expect(sentence('dead_letters.discarded', '/v1/accounts/acct_1/streams/DEAD')).toBe('Dead letters in DEAD discarded');
+});

@@ -63,6 +63,10 @@ export function auditWords(event: Event): AuditWords {
     const holder = personName(event, text(details.principal_id) ?? last);
     return { what, name: text(details.role) ?? last, did: `${did} ${verb === 'given' ? 'to' : 'from'} ${holder}` };
   }
+  if (kind === 'dead_letters') {
+    const act = verb === 'redrive_cancelled' ? { what: 'Redrive of', did: did.replace('redrive ', '') } : { did };
+    return { what: verb === 'discarded' ? 'Dead letters in' : 'Dead letters of', name: last, ...act };
+  }
   if (BILLING_KINDS.includes(kind)) {
     // The path of a billing event often ends in the action, and holds the id before it.
     const id = /\/(?:invoices|budgets|credits)\/([^/]+)/.exec(event.resource)?.[1];

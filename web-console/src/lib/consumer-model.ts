@@ -117,7 +117,7 @@ export function consumerReadings(form: ConsumerForm) {
     backoff: when(acked, readDurations(form.backoff)),
     maxDeliver: when(acked, most(form.maxDeliver)),
     maxAckPending: when(acked, most(form.maxAckPending)),
-    keyToken: when(form.ack === 'explicit', andThen(readCount(form.keyToken), (token) => (token > 0 ? value(token) : wrong('Tokens are counted from 1.')))),
+    keyToken: when(form.ack === 'explicit', andThen(readCount(form.keyToken), (token) => (token > 0 && token <= 255 ? value(token) : wrong('Tokens are counted from 1 to 255.')))),
     sample: readPercent(form.sample),
     inactive: time(form.inactive, form.inactiveUnit),
     maxWaiting: when(pull, most(form.maxWaiting)),
@@ -151,7 +151,7 @@ export function consumerErrors(form: ConsumerForm): ConsumerErrors {
   const tries = valueOf(read.maxDeliver);
   if (tries && waits > tries) note('backoff', `${waits} waits are more than the ${tries} deliveries a message gets.`);
   if (keepsDeadLetters(form) && form.deadSubject) note('deadSubject', literalProblem(form.deadSubject));
-  if (form.memory && (keepsDeadLetters(form) || valueOf(read.keyToken))) note('memory', 'Dead letters and ordering by key need the state on disk.');
+  if (form.memory && keepsDeadLetters(form)) note('deadSubject', 'Dead letters need the consumer’s state on disk, not in memory only.');
   if (form.type === 'pull') {
     const bad = form.priority === 'none' ? undefined : form.groups.find((group) => !/^[\w/=-]{1,16}$/.test(group));
     if (bad) note('groups', `${bad} is not 1 to 16 letters, digits and - _ / =.`);

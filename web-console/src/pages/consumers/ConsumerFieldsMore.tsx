@@ -188,7 +188,7 @@ export function Lifetime({ form, editing, streamReplicas }: Props & { streamRepl
             onChange={(value) => form.setFieldValue('replicas', value)}
             options={[{ value: '0' as const, label: 'As the stream' }, ...replicas.map((value) => ({ value, label: value }))]}
           />
-          <CheckField checked={values.memory} onChange={(checked) => form.setFieldValue('memory', checked)} text="Keep its state in memory only" help="Faster; its place is lost when its nodes restart." error={form.errors.memory} fixed={editing ? 'Fixed when the consumer is made.' : undefined} />
+          <CheckField checked={values.memory} onChange={(checked) => form.setFieldValue('memory', checked)} text="Keep its state in memory only" help="Faster; its place is lost when its nodes restart." fixed={editing ? 'Fixed when the consumer is made.' : undefined} />
         </More>
       </div>
     </div>
