@@ -51,7 +51,9 @@ public interface Workload {
         /** Interest retention with three durable consumers, one of them slow. */
         W3,
         /** Compare-and-set on the keys of a bucket. */
-        W4;
+        W4,
+        /** A mirror, two sources and dead letters, each stream in a group of its own. */
+        W5;
 
         /** Clients of this kind. */
         public Workload create(ChaosCluster cluster, Random random, Violations violations) {
@@ -60,6 +62,7 @@ public interface Workload {
                 case W2 -> ConsumedWorkload.queue(cluster, random.nextLong(), violations);
                 case W3 -> ConsumedWorkload.interest(cluster, violations);
                 case W4 -> new KeyValueWorkload(cluster, random.nextLong(), violations);
+                case W5 -> new CopiesWorkload(cluster, random, violations);
             };
         }
     }
