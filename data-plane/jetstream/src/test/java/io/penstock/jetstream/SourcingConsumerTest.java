@@ -73,8 +73,7 @@ class SourcingConsumerTest {
     @Test
     void removesFromAWorkQueueOnlyWhatFlowControlAcknowledges() {
         fill("workqueue", 1_500);
-        assertThat(error(node.createConsumer("S", "worker", "\"ack_policy\":\"explicit\"")))
-                .isZero();
+
         JsonNode config = TestingNode.json(mirror("to.a", "")).get("config");
         assertThat(config.get("durable_name").asText()).isEqualTo("JS_MIRROR_x");
         assertThat(config.get("ack_policy").asText()).isEqualTo("flow_control");
@@ -101,6 +100,26 @@ class SourcingConsumerTest {
                 TestingNode.json(mirror("to.b", ",\"deliver_policy\":\"by_start_sequence\",\"opt_start_seq\":1400"));
         assertThat(again.at("/delivered/stream_seq").asLong()).isEqualTo(1_200);
         assertThat(node.inbox("to.b").take().reply()).startsWith("$JS.ACK.S.JS_MIRROR_x.1.1201.1.");
+    }
+
+    @Test
+    void keepsAWorkQueuesMessageUntilItsWorkerAndItsMirrorHaveIt() {
+        fill("workqueue", 5);
+        TestingWorker worker = new TestingWorker(node, "S", "worker");
+        worker.put("");
+        mirror("to.a", "");
+        worker.answer("+ACK", worker.next());
+        assertThat(stored()).isEqualTo(5);
+        Inbox inbox = node.inbox("to.a");
+        node.loop.advance(SECOND);
+        answer(inbox.messages.getLast(), 2);
+        assertThat(stored()).isEqualTo(4);
+        List<Message> next = worker.fetch(3);
+        worker.answer("+ACK", next.get(0), next.get(2));
+        assertThat(TestingWorker.payloads(worker.stored("S"))).containsExactly("m2", "m3", "m4");
+
+        node.api("CONSUMER.DELETE.S.JS_MIRROR_x", "");
+        assertThat(TestingWorker.payloads(worker.stored("S"))).containsExactly("m2", "m4");
     }
 
     @Test

@@ -160,7 +160,14 @@ final class Retention {
     void acknowledged(long sequence) {
         switch (stream.config().retention()) {
             case LIMITS -> {}
-            case WORKQUEUE -> stream.remove(sequence, null, false);
+            case WORKQUEUE -> {
+                // Only a mirror or source shares messages with a worker. Earlier releases have no such consumers.
+                if (consumers.anyFlowControlled()) {
+                    removeUnlessNeeded(sequence);
+                } else {
+                    stream.remove(sequence, null, false);
+                }
+            }
             case INTEREST -> removeUnlessNeeded(sequence);
         }
     }
@@ -185,8 +192,29 @@ final class Retention {
         }
     }
 
+    /** The consumer of a mirror or source is gone: a work queue removes what it kept for that one alone. */
+    void flowControlledRemoved() {
+        if (stream.config().retention() == RetentionPolicy.WORKQUEUE) {
+            sweepFrom = 1;
+            start();
+        }
+    }
+
+    /** Whether a consumer has come past a message. A work queue keeps the others for consumers to come. */
+    private boolean wasReached(long sequence) {
+        String subject = store.subjectOf(sequence);
+        return subject != null
+                && consumers
+                        .byFilter()
+                        .anyMatching(
+                                subject,
+                                consumer ->
+                                        consumer.startSequence() <= sequence && sequence <= consumer.deliveredStream());
+    }
+
     private void sweep() {
-        if (stream.config().retention() != RetentionPolicy.INTEREST) {
+        RetentionPolicy policy = stream.config().retention();
+        if (policy == RetentionPolicy.LIMITS || (policy == RetentionPolicy.WORKQUEUE && consumers.size() == 0)) {
             sweepFrom = 0;
         } else if (consumers.size() == 0) {
             sweepFrom = 0;
@@ -194,7 +222,9 @@ final class Retention {
         } else {
             sweepFrom = store.nextSequence(SubjectFilter.ALL, sweepFrom);
             for (int left = SLICE; left > 0 && sweepFrom > 0; left--) {
-                removeUnlessNeeded(sweepFrom);
+                if (policy == RetentionPolicy.INTEREST || wasReached(sweepFrom)) {
+                    removeUnlessNeeded(sweepFrom);
+                }
                 sweepFrom = store.nextSequence(SubjectFilter.ALL, sweepFrom + 1);
             }
         }

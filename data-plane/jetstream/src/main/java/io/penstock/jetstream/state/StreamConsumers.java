@@ -77,6 +77,9 @@ final class StreamConsumers {
         searches.cancel(name);
         stream.touched();
         stream.events().consumerRemoved(state);
+        if (state.config().ackPolicy() == AckPolicy.FLOW_CONTROL) {
+            retention.flowControlledRemoved();
+        }
         retention.interestChanged();
         return true;
     }

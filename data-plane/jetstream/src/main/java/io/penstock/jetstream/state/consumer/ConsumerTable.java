@@ -4,6 +4,7 @@ import io.penstock.jetstream.state.index.FilterIndex;
 import io.penstock.jetstream.state.index.SortedPages;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.jetstream.AckPolicy;
 import io.penstock.protocol.jetstream.ConsumerConfig;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.ArrayList;
@@ -56,6 +57,7 @@ public final class ConsumerTable {
     private final LinkedHashSet<String> stale = new LinkedHashSet<>(2);
     private int nextId = 1;
     private int snapshots;
+    private int flowControlled;
     private long memoryBytes;
 
     /** @param keepsDigest whether {@link #digest} will be asked for again and again */
@@ -133,6 +135,11 @@ public final class ConsumerTable {
         return count(Kind::acks) > 0;
     }
 
+    /** Whether any has ack policy flow_control, as those of mirrors and sources have. */
+    public boolean anyFlowControlled() {
+        return flowControlled > 0;
+    }
+
     public boolean allUnfiltered() {
         return count(Kind::filtered) == 0;
     }
@@ -161,8 +168,13 @@ public final class ConsumerTable {
     private void add(ConsumerState consumer) {
         index(consumer);
         kinds.merge(Kind.of(consumer), 1, Integer::sum);
+        flowControlled += isFlowControlled(consumer) ? 1 : 0;
         memoryBytes += consumer.memoryBytes();
         changed(consumer);
+    }
+
+    private static boolean isFlowControlled(ConsumerState consumer) {
+        return consumer.config().ackPolicy() == AckPolicy.FLOW_CONTROL;
     }
 
     private void index(ConsumerState consumer) {
@@ -181,6 +193,7 @@ public final class ConsumerTable {
             kinds.computeIfPresent(Kind.of(consumer), (_, count) -> count == 1 ? null : count - 1);
             memoryBytes -= consumer.memoryBytes();
             stale.remove(name);
+            flowControlled -= isFlowControlled(consumer) ? 1 : 0;
         }
         return consumer;
     }
