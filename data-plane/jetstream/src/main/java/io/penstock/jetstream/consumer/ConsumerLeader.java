@@ -262,7 +262,7 @@ public final class ConsumerLeader {
             return;
         }
         AckBody parsed = AckBody.parse(body);
-        acks.acknowledge(entry, ack, parsed);
+        acks.acknowledge(entry, ack, parsed, lastUsed);
         if (reply != null && parsed.kind() == AckBody.Kind.NEXT) {
             pull(reply, parsed.rest());
         } else if (reply != null) {

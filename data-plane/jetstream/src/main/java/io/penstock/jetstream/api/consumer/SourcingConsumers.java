@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * The rules for the consumers that mirrors and sources make on their origin: those with {@code direct} or {@code sourcing}.
  * They do not count towards limits of consumers, and so have a bound of their own. Owned by the loop.
  */
-final class SourcingConsumers {
+public final class SourcingConsumers {
     /** A stream may have this many, or twice its limit of consumers if that is more. */
     static final int LEAST_PLACES = 64;
 
@@ -87,16 +87,26 @@ final class SourcingConsumers {
      * @return to be run when the record has its outcome
      */
     Runnable admit(StreamMachine stream, int limit) {
-        long places = limit == 0 ? MOST_PLACES : Math.clamp(2L * limit, LEAST_PLACES, MOST_PLACES);
+
         int there = stream.consumerTable().size() - stream.consumerTable().limited();
-        if (there + coming.getOrDefault(stream, 0) >= places) {
+        checkPlace(there + coming.getOrDefault(stream, 0), limit);
+        coming.merge(stream, 1, Integer::sum);
+        return () -> coming.computeIfPresent(stream, (_, count) -> count == 1 ? null : count - 1);
+    }
+
+    /**
+     * Refuses one more beside those that are there.
+     *
+     * @param limit the stream's limit of consumers, 0 for none
+     */
+    public static void checkPlace(int there, int limit) {
+        long places = limit == 0 ? MOST_PLACES : Math.clamp(2L * limit, LEAST_PLACES, MOST_PLACES);
+        if (there >= places) {
             ApiError error = JsError.MAXIMUM_CONSUMERS_LIMIT.of();
             throw new JsException(new ApiError(
                     error.code(),
                     error.errCode(),
                     error.description() + ": a stream may have " + places + " direct and sourcing consumers"));
         }
-        coming.merge(stream, 1, Integer::sum);
-        return () -> coming.computeIfPresent(stream, (_, count) -> count == 1 ? null : count - 1);
     }
 }

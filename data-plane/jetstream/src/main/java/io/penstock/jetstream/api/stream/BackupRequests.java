@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.account.Resources;
 import io.penstock.jetstream.api.consumer.ConsumerTiers;
+import io.penstock.jetstream.api.consumer.SourcingConsumers;
 import io.penstock.jetstream.api.request.AccountPolicy;
 import io.penstock.jetstream.api.request.AuditEvents;
 import io.penstock.jetstream.api.request.Calls;
@@ -23,6 +24,7 @@ import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.GroupHosts;
 import io.penstock.jetstream.host.HostedAccount;
 import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.state.consumer.ConsumerRules;
 import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
@@ -33,6 +35,7 @@ import io.penstock.protocol.jetstream.JetStreamJson;
 import io.penstock.protocol.jetstream.JsError;
 import io.penstock.protocol.jetstream.StorageType;
 import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 
 /** Requests that take a backup of a stream, and that bring a stream back from one. */
@@ -128,13 +131,17 @@ public final class BackupRequests {
         JetStreamLimits limits = Resources.limits(account.context(), config.numReplicas());
         long most = config.storage() == StorageType.MEMORY ? limits.memoryBytes() : limits.storageBytes();
         ConsumerConfigRules rules = new ConsumerConfigRules(options, limits, config, false);
+        int limit = new ConsumerTiers(options, account, config).mostInAll();
+        AtomicInteger uncounted = new AtomicInteger();
         UnaryOperator<ConsumerConfig> check = given -> {
             ConsumerConfig consumer = rules.check(given);
             ConsumerConfigRules.checkRelease(consumer, clusterUpToDate);
             DeadLetterRights.checkSubject(call.origin(), account.name(), consumer);
+            if (!ConsumerRules.counts(consumer)) {
+                SourcingConsumers.checkPlace(uncounted.getAndIncrement(), limit);
+            }
             return consumer;
         };
-        return new Restores.Terms(
-                check, new ConsumerTiers(options, account, config).mostInAll(), most < 0 ? -1 : most + SLACK);
+        return new Restores.Terms(check, limit, most < 0 ? -1 : most + SLACK);
     }
 }

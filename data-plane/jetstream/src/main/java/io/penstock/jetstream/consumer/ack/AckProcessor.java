@@ -90,14 +90,15 @@ public final class AckProcessor {
      * Takes the acknowledgement of a message that was delivered.
      *
      * @param entry null when the message is not pending
+     * @param now by the steady clock
      */
-    public void acknowledge(PendingSet.Entry entry, AckSubject ack, AckBody body) {
+    public void acknowledge(PendingSet.Entry entry, AckSubject ack, AckBody body, long now) {
         if (entry != null && entry.dead()) {
             // The dead-letter stream may have it already.
             return;
         }
         if (body.kind() == AckBody.Kind.ACK || body.kind() == AckBody.Kind.NEXT) {
-            ack(entry, entry == null ? ack.streamSequence() : entry.streamSequence());
+            ack(entry, entry == null ? ack.streamSequence() : entry.streamSequence(), now);
         } else if (entry != null) {
             switch (body.kind()) {
                 case NAK -> nak(entry, ack, body.delayNanos());
@@ -108,9 +109,9 @@ public final class AckProcessor {
         }
     }
 
-    private void ack(PendingSet.Entry entry, long sequence) {
+    private void ack(PendingSet.Entry entry, long sequence, long now) {
         if (entry != null) {
-            long taken = Math.max(0, context.loop().steady() - deliveredAt(entry));
+            long taken = Math.max(0, now - deliveredAt(entry));
             counts().took(taken);
             AckSampler.report(context, progress.live(), entry, taken);
         }
