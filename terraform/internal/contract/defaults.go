@@ -24,7 +24,7 @@ func (s *Server) defaults(schema string, x *exchange) map[string]any {
 	case "Budget":
 		return map[string]any{"id": fmt.Sprintf("bud_%032x", len(s.calls)), "currency": "USD", "thresholds": []any{float64(50), float64(80), float64(100)}}
 	case "StreamShare":
-		return map[string]any{"external": map[string]any{"api": "$JS.SHARE.x.API", "deliver": "$JS.SHARE.x.DELIVER"}}
+		return map[string]any{"external": map[string]any{"api": "$JS.SHARE.x.API", "deliver": "$SHARE.x.DELIVER"}}
 	case "Export":
 		return map[string]any{"token_required": true}
 	}

@@ -116,7 +116,7 @@ class RealMirrorsTest extends ApiTest {
                 .anyMatch(answer -> answer.at("/error/description").asText().contains("at most 16"));
 
         String inside = "$JS.API.CONSUMER.SHARED.SECRET.x.CREATE.SECRET";
-        assertThat(client.ask(inside, consumer("SECRET", "$JS.SHARE.x.DELIVER.x"))
+        assertThat(client.ask(inside, consumer("SECRET", "$SHARE.x.DELIVER.x"))
                         .at("/error/description")
                         .asText())
                 .contains("through its import");

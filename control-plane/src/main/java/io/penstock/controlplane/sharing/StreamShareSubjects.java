@@ -14,8 +14,9 @@ final class StreamShareSubjects {
     private StreamShareSubjects() {}
 
     static StreamShareResource.ExternalStream external(StreamShareEntity share) {
-        String prefix = "$JS.SHARE." + token(share);
-        return new StreamShareResource.ExternalStream(prefix + ".API", prefix + ".DELIVER");
+        // JetStream does not receive imported messages below $JS, so the deliveries lie outside of it.
+        return new StreamShareResource.ExternalStream(
+                "$JS.SHARE." + token(share) + ".API", "$SHARE." + token(share) + ".DELIVER");
     }
 
     static String requests(StreamShareEntity share) {

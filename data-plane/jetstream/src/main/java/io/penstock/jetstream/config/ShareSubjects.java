@@ -1,11 +1,11 @@
 package io.penstock.jetstream.config;
 
 /**
- * The subjects of a stream share, as the importing account sees them. The control plane imports {@code $JS.SHARE.<share>.DELIVER.>}
+ * The subjects of a stream share, as the importing account sees them. The control plane imports {@code $SHARE.<share>.DELIVER.>}
  * unchanged, and maps {@code $JS.SHARE.<share>.API.CONSUMER.>} to {@code $JS.API.CONSUMER.SHARED.<stream>.<share>.>}. Pure.
  */
 public final class ShareSubjects {
-    private static final String PREFIX = "$JS.SHARE.";
+    private static final String PREFIX = "$SHARE.";
     private static final String DELIVER = ".DELIVER.";
 
     private ShareSubjects() {}
@@ -15,7 +15,7 @@ public final class ShareSubjects {
     }
 
     public static String sharedFlowControlPrefix(String share) {
-        return PREFIX + share + ".API.CONSUMER.FC.";
+        return "$JS.SHARE." + share + ".API.CONSUMER.FC.";
     }
 
     /** What the flow-control reply subjects of a push consumer begin with. An importer can answer only within its share. */
