@@ -11,7 +11,7 @@ import io.penstock.protocol.binary.ByteReader;
  * @param after the origin's sequence that they follow
  * @param through the origin's sequence of the last one
  * @param subjectBytes the length of all their subjects
- * @param charged what is given back to the {@link Holdings} once the chunk is done with
+ * @param charged what is given back to the {@link BufferBudget} once the chunk is done with
  */
 record Chunk(byte[] bytes, int from, int to, int count, long after, long through, int subjectBytes, int charged) {
 

@@ -34,7 +34,7 @@ final class ChunkWriter {
 
     private final StreamLeader stream;
     private final Source source;
-    private final Holdings holdings;
+    private final BufferBudget budget;
     private final WriteWindow window;
     private final Listener listener;
     private final Runnable progressed;
@@ -55,10 +55,10 @@ final class ChunkWriter {
     private int pauseTicks;
     private Stall stall;
 
-    ChunkWriter(StreamLeader stream, Source source, Holdings holdings, WriteWindow window, Listener listener) {
+    ChunkWriter(StreamLeader stream, Source source, BufferBudget budget, WriteWindow window, Listener listener) {
         this.stream = stream;
         this.source = source;
-        this.holdings = holdings;
+        this.budget = budget;
         this.window = window;
         this.listener = listener;
         this.progressed = this::notifyLater;
@@ -198,7 +198,7 @@ final class ChunkWriter {
 
     private void release(Chunk chunk) {
         messages -= chunk.count();
-        holdings.charge(-chunk.charged());
+        budget.charge(-chunk.charged());
     }
 
     private void dropUnsent() {

@@ -210,7 +210,7 @@ final class ConsumerRequest {
                 Objects.requireNonNullElse(Headers.value(headers, IDENTITY), ""));
         if (created.name.isEmpty()
                 || !Subjects.isValidLiteral(created.deliverSubject)
-                || !Delivery.isSequence(created.streamSequence + 1)
+                || !DeliveryReply.isSequence(created.streamSequence + 1)
                 || !TOKEN.matcher(created.identity).matches()) {
             throw new JsException(failure("invalid consumer create response"));
         }

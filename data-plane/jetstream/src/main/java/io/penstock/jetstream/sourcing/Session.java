@@ -36,9 +36,9 @@ final class Session implements InternalHandler {
     /** Messages up to this time were copied from an earlier origin, of which this one may be a backup. */
     private final long copiedUntil;
 
-    private final Holdings holdings;
+    private final BufferBudget budget;
     private final Runnable wake;
-    private final Delivery delivery = new Delivery();
+    private final DeliveryReply delivery = new DeliveryReply();
     private final ArrayDeque<Chunk> full = new ArrayDeque<>(2);
 
     /** The chunk that is being filled; null while it is empty. */
@@ -66,7 +66,7 @@ final class Session implements InternalHandler {
     private boolean ended;
 
     /** @param position the origin's sequence up to which messages are not needed */
-    Session(ConsumerRequest.Created created, long position, long copiedUntil, Holdings holdings, Runnable wake) {
+    Session(ConsumerRequest.Created created, long position, long copiedUntil, BufferBudget budget, Runnable wake) {
         this.copiedUntil = copiedUntil;
         this.consumer = created.name();
         this.delivered = created.streamSequence();
@@ -74,7 +74,7 @@ final class Session implements InternalHandler {
         this.pending = created.pending();
         this.after = position;
         this.packed = position;
-        this.holdings = holdings;
+        this.budget = budget;
         this.wake = wake;
     }
 
@@ -98,7 +98,7 @@ final class Session implements InternalHandler {
         boolean needed = delivery.streamSequence > packed && delivery.time > copiedUntil;
         if (delivery.consumerSequence != consumerSequence + 1
                 || message.subject().length() > MAX_SUBJECT_BYTES
-                || (needed && open == null && !holdings.hasRoom())) {
+                || (needed && open == null && !budget.hasRoom())) {
             ended = true;
             return true;
         }
@@ -113,7 +113,7 @@ final class Session implements InternalHandler {
         boolean cut = open != null && (count == CHUNK_MESSAGES || open.length() + size > CHUNK_BYTES);
         if (cut) {
             full.add(cut());
-            if (!holdings.hasRoom()) {
+            if (!budget.hasRoom()) {
                 // The origin still has the rest. The next session asks for it once the chunks are stored.
                 ended = true;
                 return true;
@@ -133,7 +133,7 @@ final class Session implements InternalHandler {
             message.copyPayload(open.array(), payloadAt);
         }
         if (open.array().length != capacity) {
-            holdings.charge((long) open.array().length - capacity);
+            budget.charge((long) open.array().length - capacity);
         }
         count++;
         waiting++;

@@ -54,7 +54,7 @@ final class SourceLink {
     private final GroupLoop loop;
     private final Source source;
     private final ConsumerRequest requests;
-    private final Holdings holdings;
+    private final BufferBudget budget;
     private final Handshake handshake;
     private final ChunkWriter writer;
 
@@ -79,14 +79,14 @@ final class SourceLink {
     /** When the copy was last known to be complete, nanoseconds since the epoch. */
     private long completeAt;
 
-    SourceLink(StreamLeader stream, Source source, ConsumerRequest requests, Holdings holdings, WriteWindow window) {
+    SourceLink(StreamLeader stream, Source source, ConsumerRequest requests, BufferBudget budget, WriteWindow window) {
         this.stream = stream;
         this.loop = stream.group().loop();
         this.source = source;
         this.requests = requests;
-        this.holdings = holdings;
+        this.budget = budget;
         this.handshake = new Handshake(stream, source, requests, new Connecting());
-        this.writer = new ChunkWriter(stream, source, holdings, window, new Writing());
+        this.writer = new ChunkWriter(stream, source, budget, window, new Writing());
         stream.account().shared().memory().charge(LINK_BYTES);
     }
 
@@ -103,7 +103,7 @@ final class SourceLink {
     }
 
     boolean wantsToConnect() {
-        return life.is(State.WAITING) && pauseTicks == 0 && writer.idle() && holdings.hasRoom();
+        return life.is(State.WAITING) && pauseTicks == 0 && writer.idle() && budget.hasRoom();
     }
 
     void connect() {
@@ -258,7 +258,7 @@ final class SourceLink {
             Runnable work = SourceLink.this::work;
             SourcePosition last = stream.machine().features().positions().of(source.key());
             long copiedUntil = last.sequence() == 0 && last.time() > 0 ? last.time() : -1;
-            session = new Session(consumer, position, copiedUntil, holdings, () -> loop.execute(work));
+            session = new Session(consumer, position, copiedUntil, budget, () -> loop.execute(work));
             if (silenceLimit == SILENT_TICKS || heardTicks > 0) {
                 originStall = null;
             }

@@ -22,7 +22,7 @@ public final class SourceLinks implements StreamFeature {
     private static final int CONNECTS_PER_TICK = 250;
 
     private final StreamLeader stream;
-    private final Holdings holdings;
+    private final BufferBudget budget;
     private final WriteWindow window = new WriteWindow();
     private final MirrorReads reads;
     private final Map<String, SourceLink> links = new LinkedHashMap<>();
@@ -40,7 +40,7 @@ public final class SourceLinks implements StreamFeature {
 
     public SourceLinks(StreamLeader stream) {
         this.stream = stream;
-        this.holdings = new Holdings(stream.account());
+        this.budget = new BufferBudget(stream.account());
         this.reads = new MirrorReads(stream);
     }
 
@@ -86,9 +86,7 @@ public final class SourceLinks implements StreamFeature {
             if (copies) {
                 links.put(
                         source.key(),
-                        same
-                                ? before.remove(source.key())
-                                : new SourceLink(stream, source, requests, holdings, window));
+                        same ? before.remove(source.key()) : new SourceLink(stream, source, requests, budget, window));
             }
         }
         before.values().forEach(SourceLink::close);

@@ -4,7 +4,7 @@ import io.penstock.jetstream.account.AccountContext;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The memory in which one stream's mirror or sources hold messages until they are stored. It is charged to the account. Any thread. */
-final class Holdings {
+final class BufferBudget {
     /** For all sources of a stream. The flow-control window of nats-server grows to 32 MiB, and arrays have spare room. */
     static final long MAX_BYTES = 48 << 20;
 
@@ -17,7 +17,7 @@ final class Holdings {
     private final AccountContext account;
     private final AtomicLong bytes = new AtomicLong();
 
-    Holdings(AccountContext account) {
+    BufferBudget(AccountContext account) {
         this.account = account;
     }
 

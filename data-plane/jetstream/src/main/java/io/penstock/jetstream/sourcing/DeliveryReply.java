@@ -5,7 +5,7 @@ package io.penstock.jetstream.sourcing;
  * sequence>.<consumer sequence>.<time>.<pending>}, or with domain and account hash before the stream. One instance is
  * filled again and again.
  */
-final class Delivery {
+final class DeliveryReply {
     private static final String PREFIX = "$JS.ACK.";
     private static final int SHORT_TOKENS = 9;
     private static final int LONG_TOKENS = 11;
