@@ -138,7 +138,11 @@ class CounterTest {
     @Test
     void refusesSettingsThatWouldLoseATotal() {
         for (String more : List.of(
-                "'discard':'new'", "'allow_msg_ttl':true", "'allow_msg_schedules':true", "'retention':'interest'")) {
+                "'discard':'new'",
+                "'allow_msg_ttl':true",
+                "'subject_delete_marker_ttl':1000000000",
+                "'allow_msg_schedules':true",
+                "'retention':'interest'")) {
             assertThat(create("X", "'allow_msg_counter':true," + more)
                             .at("/error/description")
                             .asText())

@@ -46,6 +46,7 @@ class SourceRulesTest {
         10021 | 'mirror':{'name':'O','external':{'api':'$JS.API'}}
         10052 | 'mirror':{'name':'O','external':{'api':'a.>'}}
         10052 | 'mirror':{'name':'X'}
+        10052 | 'sources':[{'name':'X','external':{}}]
         10052 | 'mirror_direct':true
         10187 | 'sources':[{'name':'O'}],'allow_msg_schedules':true
         10141 | 'sources':[{'name':''}]
@@ -72,6 +73,7 @@ class SourceRulesTest {
         assertThat(error(update("M", "'mirror':{'name':'O','opt_start_seq':2}")))
                 .isEqualTo(10055);
         assertThat(error(update("O", "'mirror':{'name':'P'}"))).isEqualTo(10055);
+        assertThat(error(update("MISSING", "'mirror':{'name':'a.b'}"))).isEqualTo(10142);
     }
 
     @Test
@@ -99,5 +101,18 @@ class SourceRulesTest {
                 .isEqualTo(10052);
         assertThat(error(create("X", sources.apply(SourcePositions.MAX_SOURCES))))
                 .isZero();
+    }
+
+    @Test
+    void boundsTheNumberOfTransforms() {
+        String transforms =
+                IntStream.range(0, 256).mapToObj(i -> "{'src':'s" + i + "'}").collect(Collectors.joining(","));
+        Function<Integer, String> sources = count -> IntStream.range(0, count)
+                .mapToObj(i -> "{'name':'O" + i + "','subject_transforms':[" + transforms + "]}")
+                .collect(Collectors.joining(",", "'sources':[", "]"));
+        assertThat(error(create("X", "'mirror':{'name':'O','subject_transforms':[{'src':'more'}," + transforms + "]}")))
+                .isEqualTo(10052);
+        assertThat(error(create("X", sources.apply(17)))).isEqualTo(10052);
+        assertThat(error(create("X", sources.apply(16)))).isZero();
     }
 }

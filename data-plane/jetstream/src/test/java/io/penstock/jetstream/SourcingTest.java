@@ -7,12 +7,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.group.DiskSpace;
 import io.penstock.jetstream.state.StreamCopy;
 import io.penstock.protocol.jetstream.GoTime;
 import io.penstock.storage.StoredMessage;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Mirrors and sources of streams on the same node. */
@@ -303,6 +308,9 @@ class SourcingTest {
         publish("O", "1", "too large", "3");
         twoSeconds();
         assertThat(stall("M")).isEqualTo("message_refused");
+        assertThat(node.stream("O").machine().consumers())
+                .as("left by the attempts")
+                .isEmpty();
         assertThat(payloads("M")).containsExactly("1");
         node.api("STREAM.MSG.DELETE.O", json("{'seq':2}"));
         twoSeconds();
@@ -386,5 +394,49 @@ class SourcingTest {
         JsonNode status = node.api("STREAM.STATUS.O", "");
         assertThat(status.get("discarded").asLong()).isEqualTo(1);
         assertThat(status.get("refused_without_reply").asLong()).isEqualTo(1);
+    }
+
+    @Test
+    void manyMirrorsCatchUpWithinTheAccountsShareOfMemory() {
+        node.options = JetStreamOptions.builder(Path.of("unused"), "n1")
+                .memoryBudget(12 << 20)
+                .build();
+        node.crash();
+        List<String> names = IntStream.range(0, 20).mapToObj(i -> "M" + i).toList();
+        names.forEach(name -> create(name, "'mirror':{'name':'O'},'max_msgs':1"));
+        create("O", "");
+        for (int i = 0; i < 10; i++) {
+            publish("O", "x".repeat(100_000));
+        }
+        long refusals = node.hosts.accounts().memory().refusals();
+        node.loop.advance(10 * SECOND);
+        assertThat(node.hosts.accounts().memory().refusals())
+                .as("the bound was met")
+                .isGreaterThan(refusals);
+        assertThat(names)
+                .allSatisfy(name -> assertThat(status(name).get("last_sequence").asInt())
+                        .as(name)
+                        .isEqualTo(10));
+    }
+
+    @Test
+    void anotherAccountNeitherCopiesNorSeesAStream() {
+        create("O", "'allow_msg_schedules':true");
+        publish("O", "secret");
+        TestingInternalClient other = new TestingInternalClient("B");
+        node.hosts.enable("B", other, TestingNode.UNLIMITED);
+        node.loop.runAll();
+        List<Integer> errors = new ArrayList<>();
+        other.subscribe("in", answer -> errors.add(error(TestingNode.json(TestingNode.Message.of(answer)))));
+        other.publish(
+                "$JS.API.STREAM.CREATE.M",
+                null,
+                new byte[0],
+                json("{'name':'M','mirror':{'name':'O'}}").getBytes(StandardCharsets.UTF_8));
+        other.publish("$JS.API.STREAM.STATUS.O", "in", new byte[0], new byte[0]);
+        other.publish("$JS.API.STREAM.SCHEDULES.O", "in", new byte[0], new byte[0]);
+        twoSeconds();
+        assertThat(errors).containsExactly(10059, 10059);
+        assertThat(Stored.messages(node.stream("B", "M"))).isEmpty();
     }
 }

@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 
 /**
  * Finds out whether a stream would copy its own messages. It walks from the stream to its origins with the subjects that
@@ -23,6 +24,8 @@ final class SourceCycles {
     /** Messages on {@code subjects} in a stream reach the start, after passing it {@code laps} times. */
     private record Step(String stream, String subjects, int laps) {}
 
+    private static final Pattern FUNCTION = Pattern.compile("(^|\\.)(\\{\\{|\\$[0-9]).*");
+
     private SourceCycles() {}
 
     static boolean closedBy(StreamConfig start, Function<String, StreamConfig> streams) {
@@ -32,7 +35,7 @@ final class SourceCycles {
             Step step = open.remove();
             StreamConfig stream = step.stream.equals(start.name()) ? start : streams.apply(step.stream);
             for (StreamSource source : localOrigins(stream)) {
-                left--;
+                left -= 1 + source.subjectTransforms().size();
                 boolean closes = source.name().equals(start.name());
                 if (closes && takesOwnSubjects(stream, source)) {
                     return true;
@@ -57,7 +60,10 @@ final class SourceCycles {
             return List.of();
         }
         List<StreamSource> all = stream.mirror() == null ? stream.sources() : List.of(stream.mirror());
-        return all.stream().filter(source -> source.external() == null).toList();
+        return all.stream()
+                .filter(source ->
+                        source.external() == null || source.external().api().isEmpty())
+                .toList();
     }
 
     /** The rule of nats-server for the source that closes a cycle. */
@@ -84,6 +90,6 @@ final class SourceCycles {
 
     /** Covers all that a destination can give: anything, from its first function on. */
     private static String asPattern(String destination) {
-        return destination.replaceFirst("(^|\\.)(\\{\\{|\\$[0-9]).*", "$1>");
+        return FUNCTION.matcher(destination).replaceFirst("$1>");
     }
 }

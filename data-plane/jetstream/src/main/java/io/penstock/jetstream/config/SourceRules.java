@@ -43,11 +43,16 @@ final class SourceRules {
             JsError.SOURCE_MAX_MESSAGE_SIZE_TOO_BIG);
 
     /** Every pair of a source's transforms is compared, and every message is held against them. */
-    static final int MAX_TRANSFORMS = 256;
+    private static final int MAX_TRANSFORMS = 256;
+
+    private static final int MAX_TRANSFORMS_OF_STREAM = 4_096;
 
     private final StreamConfig config;
     private final Function<String, StreamConfig> streams;
+
+    /** The subjects of local origins that could overlap with a prefixed copy of themselves. */
     private final Set<String> originSubjects = new TreeSet<>();
+
     private final List<ExternalStream> externals = new ArrayList<>();
 
     private SourceRules(StreamConfig config, Function<String, StreamConfig> streams) {
@@ -111,6 +116,13 @@ final class SourceRules {
         if (config.sources().size() > SourcePositions.MAX_SOURCES) {
             throw JsError.STREAM_INVALID_CONFIG.raise(
                     "too many sources, maximum allowed is " + SourcePositions.MAX_SOURCES);
+        }
+        if (config.sources().stream()
+                        .mapToInt(source -> source.subjectTransforms().size())
+                        .sum()
+                > MAX_TRANSFORMS_OF_STREAM) {
+            throw JsError.STREAM_INVALID_CONFIG.raise(
+                    "too many subject transforms, maximum allowed for all sources is " + MAX_TRANSFORMS_OF_STREAM);
         }
         Set<String> keys = new HashSet<>();
         Set<String> consumers = new HashSet<>();
@@ -189,7 +201,7 @@ final class SourceRules {
         }
         StreamConfig origin = streams.apply(source.name());
         if (origin != null) {
-            originSubjects.addAll(origin.subjects());
+            origin.subjects().stream().filter(Subjects::endsInFullWildcard).forEach(originSubjects::add);
             refuseIf(config.maxMsgSize() > 0 && config.maxMsgSize() < origin.maxMsgSize(), errors.size);
         }
         return origin;

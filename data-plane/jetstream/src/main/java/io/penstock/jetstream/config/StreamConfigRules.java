@@ -263,7 +263,7 @@ public final class StreamConfigRules {
         if (c.discard() == DiscardPolicy.NEW) {
             throw invalid("counter stream cannot use discard new");
         }
-        if (c.allowMsgTtl()) {
+        if (c.allowMsgTtl() || c.subjectDeleteMarkerTtl() >= SECOND) {
             throw invalid("counter stream cannot use message TTLs");
         }
         if (c.allowMsgSchedules()) {

@@ -20,10 +20,14 @@ final class Firings {
     /** A schedule whose message cannot be read is put off by this much, so that it does not hold up the others. */
     private static final long UNREADABLE_PAUSE_NANOS = 5 * Timing.SECOND;
 
+    /** A read brings the messages behind it too, so this many sequences need none of their own. */
+    private static final int READ_AHEAD_MESSAGES = 64;
+
     private final StreamStore store;
     private final long now;
     private final ScheduleRecord record;
     private final List<Runnable> reads = new ArrayList<>(0);
+    private long lastRead = -READ_AHEAD_MESSAGES;
     private int size;
     private int fired;
     private StorageException unreadable;
@@ -61,8 +65,15 @@ final class Firings {
     }
 
     private boolean isCold(long sequence) {
+        if (sequence >= lastRead && sequence - lastRead < READ_AHEAD_MESSAGES) {
+            return true;
+        }
         Runnable read = store.prefetch(sequence);
-        return read != null && reads.add(read);
+        if (read != null) {
+            reads.add(read);
+            lastRead = sequence;
+        }
+        return read != null;
     }
 
     private void fire(StoredMessage message, Schedule schedule, long due, ZoneId zone, boolean readAhead) {

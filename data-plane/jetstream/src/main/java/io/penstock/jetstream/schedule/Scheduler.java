@@ -24,6 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class Scheduler implements StreamFeature {
     private static final Logger LOG = LoggerFactory.getLogger(Scheduler.class);
     private static final int MAX_RECORD_SCHEDULES = 256;
+    private static final int MAX_RECORD_READS = 8;
     private static final int MAX_RECORD_BYTES = 256 << 10;
 
     /** The pause after a limit refused the firings. */
@@ -90,19 +91,21 @@ public final class Scheduler implements StreamFeature {
             timerDue = due;
             timer = loop.schedule(Math.min(LONGEST_WAIT_NANOS, due - loop.now()), () -> {
                 cancel();
-                fire(true);
+                fire(true, MAX_RECORD_SCHEDULES);
             });
         }
     }
 
     /** @param readAhead whether a message that is not in memory is first read off the loop */
-    private void fire(boolean readAhead) {
+    private void fire(boolean readAhead, int most) {
         long now = loop.now();
         Firings firings = new Firings(stream.machine(), now);
         if (running) {
             index.forEachDue(now, (sequence, due) -> {
                 firings.add(sequence, due, readAhead);
-                return firings.size() < MAX_RECORD_SCHEDULES && firings.record().length() < MAX_RECORD_BYTES;
+                return firings.size() < most
+                        && firings.reads().size() < MAX_RECORD_READS
+                        && firings.record().length() < MAX_RECORD_BYTES;
             });
         }
         List<Runnable> reads = firings.reads();
@@ -115,7 +118,7 @@ public final class Scheduler implements StreamFeature {
                                 reads.forEach(Runnable::run);
                                 return null;
                             },
-                            (_, _) -> fire(false));
+                            (_, _) -> fire(false, firings.size()));
         } else if (busy) {
             propose(firings);
         } else {

@@ -5,6 +5,7 @@ import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.SourcedRecord;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.jetstream.JsError;
 import java.util.ArrayDeque;
 
 /**
@@ -144,6 +145,8 @@ final class ChunkWriter {
                 allowance = chunk.count() / 2;
             } else {
                 pause(Stall.ofLimit(refused.error()), LIMIT_TICKS, 1);
+                // The chunks may be what keeps the account at the bound of its memory.
+                lost |= Stall.is(refused.error(), JsError.INSUFFICIENT_RESOURCES);
             }
         } else {
             // Behind a refused record the position does not fit, as expected.

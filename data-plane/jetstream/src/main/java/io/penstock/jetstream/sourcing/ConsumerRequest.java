@@ -152,6 +152,16 @@ final class ConsumerRequest {
         return config.consumer() == null ? subject("DELETE", "." + name) : null;
     }
 
+    /**
+     * The subject that deletes an ephemeral consumer before its time, so that reconnecting does not use up the origin's bound on
+     * them. Null for any other, and for an external origin, which need not export the request.
+     */
+    String discardSubject(Created consumer) {
+        return consumer.acknowledged || config.external() != null
+                ? null
+                : subject("DELETE", "." + Subjects.toUtf8(consumer.name));
+    }
+
     private String subject(String verb, String rest) {
         return Subjects.fromUtf8(api() + ".CONSUMER." + verb + "." + config.name() + rest);
     }

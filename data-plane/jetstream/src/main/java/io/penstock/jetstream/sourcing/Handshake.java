@@ -4,6 +4,7 @@ import io.penstock.broker.internal.InternalClient.InternalSubscription;
 import io.penstock.jetstream.account.Messages;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.SourcedRecord;
+import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.state.source.SourcePosition;
 import io.penstock.jetstream.stream.StreamLeader;
@@ -166,6 +167,9 @@ final class Handshake {
         boolean other = !last.identity().isEmpty() && !last.identity().equals(consumer.identity());
         // An origin starts such a consumer at its own end at the latest. It has lost what was copied from it.
         boolean behind = !consumer.acknowledged() && consumer.streamSequence() < last.sequence();
+        if (probing || behind || other) {
+            discard(consumer);
+        }
         if (probing) {
             probed(consumer, last);
         } else if (behind || (other && !consumer.identity().isEmpty() && last.sequence() > 0)) {
@@ -210,6 +214,14 @@ final class Handshake {
                 ask();
             }
         });
+    }
+
+    /** Deletes a consumer that is not needed any more, where that is possible. */
+    void discard(ConsumerRequest.Created consumer) {
+        String subject = requests.discardSubject(consumer);
+        if (subject != null) {
+            stream.account().send(subject, "$JSC.R." + token(stream), Headers.NONE, Headers.NONE);
+        }
     }
 
     private void fail(Stall why) {

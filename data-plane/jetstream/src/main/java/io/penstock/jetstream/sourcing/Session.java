@@ -31,7 +31,7 @@ final class Session implements InternalHandler {
      */
     record FlowRequest(String reply, long consumerSequence, long streamSequence, long stored) {}
 
-    private final String consumer;
+    private final ConsumerRequest.Created consumer;
 
     /** Messages up to this time were copied from an earlier origin, of which this one may be a backup. */
     private final long copiedUntil;
@@ -68,7 +68,7 @@ final class Session implements InternalHandler {
     /** @param position the origin's sequence up to which messages are not needed */
     Session(ConsumerRequest.Created created, long position, long copiedUntil, BufferBudget budget, Runnable wake) {
         this.copiedUntil = copiedUntil;
-        this.consumer = created.name();
+        this.consumer = created;
         this.delivered = created.streamSequence();
         this.consumerSequence = created.consumerSequence();
         this.pending = created.pending();
@@ -90,7 +90,7 @@ final class Session implements InternalHandler {
         if (ended) {
             return false;
         }
-        if (!delivery.read(message.reply(), consumer)) {
+        if (!delivery.read(message.reply(), consumer.name())) {
             return message.payloadLength() == 0 && control(Messages.headers(message), message.reply());
         }
         heard = true;
@@ -205,6 +205,10 @@ final class Session implements InternalHandler {
         boolean was = heard;
         heard = false;
         return was;
+    }
+
+    ConsumerRequest.Created consumer() {
+        return consumer;
     }
 
     synchronized boolean awaitsFlow() {

@@ -8,6 +8,7 @@ import io.penstock.jetstream.state.header.Headers;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.state.source.SourcePosition;
 import io.penstock.jetstream.stream.StreamLeader;
+import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
 import java.util.Set;
 
@@ -184,6 +185,9 @@ final class SourceLink {
     private void disconnect() {
         listen();
         subscription.close();
+        if (stream.group().leading()) {
+            handshake.discard(session.consumer());
+        }
         session.end();
         for (Chunk chunk = session.take(true); chunk != null; chunk = session.take(true)) {
             writer.add(chunk);
@@ -234,6 +238,9 @@ final class SourceLink {
     Progress progress() {
         listen();
         Stall stall = writer.stall() != null ? writer.stall() : originStall;
+        if (stall == null && life.is(State.WAITING) && writer.idle() && budget.refusal() instanceof ApiError noMemory) {
+            stall = new Stall(Stall.Reason.ACCOUNT_LIMIT, noMemory);
+        }
         return new Progress(
                 connected(), lag(), completeAt, heardAt == Long.MIN_VALUE ? -1 : loop.steady() - heardAt, stall);
     }
@@ -297,7 +304,7 @@ final class SourceLink {
                 disconnect();
             }
             writer.discard();
-            boolean refused = writer.stall() != null && writer.stall().reason() == Stall.Reason.MESSAGE_REFUSED;
+            boolean refused = writer.stall() != null;
             lastLag = Math.max(dropped, refused ? 1 : 0);
             pauseTicks = refused ? RETRY_TICKS : 0;
         }

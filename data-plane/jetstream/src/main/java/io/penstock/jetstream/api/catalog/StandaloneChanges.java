@@ -97,6 +97,9 @@ final class StandaloneChanges {
     void update(ApiCall call, String name) throws InvalidJsonException {
         RequestBodies.StreamRequest request = RequestBodies.update(call, name, options.strict());
         HostedAccount account = call.account();
+        if (account.context().shared().directory().get(name) == null) {
+            StreamAdmission.checkMissing(account, request);
+        }
         StreamChange.begin(
                 queue,
                 call,

@@ -57,6 +57,13 @@ public final class StreamAdmission {
         return rules(call.account(), wanted, request.pedantic()).checkUpdate(before, wanted);
     }
 
+    /** An update of a stream that does not exist is told of a fault in its configuration first, as by nats-server. */
+    public static void checkMissing(HostedAccount account, RequestBodies.StreamRequest request) {
+        var _ = new StreamConfigRules(
+                        account.host().options(), null, request.pedantic(), name -> configOf(account, name))
+                .check(request.config());
+    }
+
     public static StreamConfig forRestore(HostedAccount account, StreamConfig given) {
         return rules(account, given, false).check(given);
     }

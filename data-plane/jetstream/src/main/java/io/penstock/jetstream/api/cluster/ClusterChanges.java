@@ -101,6 +101,9 @@ public final class ClusterChanges {
 
     void update(ApiCall call, String name) throws InvalidJsonException {
         RequestBodies.StreamRequest request = RequestBodies.update(call, name, strict);
+        if (machine.state().stream(call.account().name(), name) == null) {
+            StreamAdmission.checkMissing(call.account(), request);
+        }
         existing(call, name);
         update(call, name, request);
     }
