@@ -66,6 +66,7 @@ class RealMirrorsTest extends ApiTest {
                         Map.of("mirror", Map.of()));
         String mirror = guest.accountPath() + "/streams/ORDERS";
         until(guest.api(), mirror, "state.messages", "12");
+        assertThat(guest.api().get(mirror + "/subjects").text("data.0.subject")).isEqualTo("orders.big");
 
         try (RealClient importer = RealClient.of(guest)) {
             assertConfined(importer, share.text("external.api") + ".", share.text("external.deliver") + ".");
@@ -204,13 +205,9 @@ class RealMirrorsTest extends ApiTest {
         assertThat(api.patch(theirs, Collections.singletonMap("mirror", null), "If-Match", "*")
                         .status())
                 .isEqualTo(200);
-        assertThat(api.call(
-                                "PUT",
-                                theirs + "/entries/price.us",
-                                Map.of("value", "5", "expected_revision", "1"),
-                                Map.of())
-                        .text("revision"))
-                .isEqualTo("3");
+        Answer put =
+                api.call("PUT", theirs + "/entries/price.us", Map.of("value", "5", "expected_revision", "1"), Map.of());
+        assertThat(put.text("revision")).as(put.raw().body()).isEqualTo("3");
     }
 
     @Test
