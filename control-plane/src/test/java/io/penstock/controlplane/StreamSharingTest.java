@@ -1,18 +1,23 @@
 package io.penstock.controlplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.accountservice.AccountService;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.Await;
+import io.penstock.controlplane.testing.PostgresResource;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.Tenant;
 import io.penstock.controlplane.testing.TestingAccountService;
 import io.penstock.controlplane.testing.TestingBroker;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -141,6 +146,23 @@ class StreamSharingTest extends ApiTest {
                 .hasSize(1);
         assertThat(owner.api().get("/v1/accounts/" + other + "/streams/COPY").text("mirror.name"))
                 .isEqualTo("ORDERS");
+    }
+
+    @Test
+    void theDatabaseShowsAShareToItsTwoPartiesAndLetsTheTargetOnlyDecide() throws SQLException {
+        Tenant guest = Tenant.signedUp(base, "guest");
+        owner.api().post(shares, Map.of("stream", "ORDERS", "target_public_key", key(guest.api(), guest.account())));
+        try (Connection app = PostgresResource.connect(PostgresResource.APP);
+                Statement sql = app.createStatement()) {
+            sql.execute("set app.org_id = 'org_of_a_third'");
+            assertThat(sql.executeQuery("select id from stream_share").next()).isFalse();
+            sql.execute("set app.org_id = '" + guest.org() + "'");
+            assertThat(sql.executeUpdate("update stream_share set state = 'declined'"))
+                    .isEqualTo(1);
+            assertThat(sql.executeUpdate("delete from stream_share")).isZero();
+            assertThatThrownBy(() -> sql.executeUpdate("update stream_share set stream = 'SECRET'"))
+                    .hasMessageContaining("permission denied");
+        }
     }
 
     private Answer limitExports(int most) {
