@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
@@ -22,6 +23,11 @@ import java.util.zip.ZipOutputStream;
  * libraries go into a folder, so that they need not be unpacked at each start.
  */
 public final class MergeJars {
+    /** ASN.1 and PEM for TLS; XSalsa20, Poly1305 and the registrar that they call, for xkeys. */
+    private static final Pattern BOUNCY_CASTLE = Pattern.compile("org/bouncycastle/(asn1/.*|util/.*|crypto/([^/]*"
+            + "|constraints/.*|params/(D[HS]A?(Validation)?Parameters|KeyParameter|ParametersWithIV)\\.class"
+            + "|prng/EntropySource.*|engines/(X?Salsa20Engine|Utils).*|macs/Poly1305.*))");
+
     private static final String SERVICES = "META-INF/services/";
     private static final String NATIVE = "META-INF/native/";
 
@@ -41,8 +47,9 @@ public final class MergeJars {
         Files.createDirectories(natives);
         try (OutputStream target = Files.newOutputStream(Path.of(arguments[0]))) {
             MergeJars merge = new MergeJars(target, natives);
-            merge.add("META-INF/MANIFEST.MF", "Manifest-Version: 1.0\r\nMulti-Release: true\r\n\r\n".getBytes(
-                    StandardCharsets.UTF_8));
+            merge.add(
+                    "META-INF/MANIFEST.MF",
+                    "Manifest-Version: 1.0\r\nMulti-Release: true\r\n\r\n".getBytes(StandardCharsets.UTF_8));
             for (String jar : Arrays.asList(arguments).subList(2, arguments.length)) {
                 merge.addAll(Path.of(jar));
             }
@@ -73,7 +80,7 @@ public final class MergeJars {
         if (signature || name.equals("META-INF/MANIFEST.MF") || file.equals("module-info.class")) {
             return;
         }
-        if (jar.startsWith("bcprov") && !isPemOrAsn1(name) && !file.startsWith("LICENSE")) {
+        if (jar.startsWith("bcprov") && !isUsed(name) && !file.startsWith("LICENSE")) {
             return;
         }
         if (name.startsWith(NATIVE)) {
@@ -92,8 +99,8 @@ public final class MergeJars {
     }
 
     /** The server uses no more of Bouncy Castle; its thousands of other classes would lengthen every start. */
-    private static boolean isPemOrAsn1(String name) {
-        return name.startsWith("org/bouncycastle/asn1/") || name.startsWith("org/bouncycastle/util/");
+    private static boolean isUsed(String name) {
+        return BOUNCY_CASTLE.matcher(name).matches();
     }
 
     private void add(String name, byte[] content) throws IOException {

@@ -13,9 +13,19 @@ public sealed interface AuthResult {
      * The connection is refused and closed.
      *
      * @param error text inside the quotes of {@code -ERR}
-     * @param detail for the server's log only; never sent
+     * @param detail for the server's log and for {@code callout}; never sent to the client
+     * @param callout the account of the auth callout that is told of the refusal, or null
      */
-    record Rejected(String error, ClosedReason reason, String detail) implements AuthResult {}
+    record Rejected(String error, ClosedReason reason, String detail, Account callout) implements AuthResult {
+        public Rejected(String error, ClosedReason reason, String detail) {
+            this(error, reason, detail, null);
+        }
+
+        /** The same refusal, with its detail told to the account of a callout. */
+        public Rejected reportedTo(Account account) {
+            return new Rejected(error, reason, detail, account);
+        }
+    }
 
     String VIOLATION = "Authorization Violation";
 

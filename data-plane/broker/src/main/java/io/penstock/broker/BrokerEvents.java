@@ -10,8 +10,8 @@ public interface BrokerEvents {
     /** A connection that had been authenticated ended. */
     default void disconnected(Connection connection, ClosedReason reason) {}
 
-    /** Authentication failed; {@code detail} is for the log and the system account only. */
-    default void authenticationFailed(Connection connection, ClosedReason reason, String detail) {}
+    /** Authentication failed. */
+    default void authenticationFailed(Connection connection, AuthResult.Rejected rejected) {}
 
     /** A connection is about to be closed because it does not read fast enough. */
     default void slowConsumer(Connection connection, ClosedReason reason) {}

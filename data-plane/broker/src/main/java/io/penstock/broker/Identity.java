@@ -1,5 +1,6 @@
 package io.penstock.broker;
 
+import io.penstock.claims.UserClaims;
 import java.time.Instant;
 import java.util.List;
 
@@ -16,6 +17,7 @@ import java.util.List;
  *     {@code Account Authentication Expired}
  * @param management whether it is the control plane; see {@link Management}
  * @param bearer whether the JWT admits whoever shows it
+ * @param grant the answer of the auth callout that admitted it, else null
  */
 public record Identity(
         String user,
@@ -27,13 +29,38 @@ public record Identity(
         Instant expires,
         String expiryError,
         boolean management,
-        boolean bearer) {
+        boolean bearer,
+        Grant grant) {
 
     public static final String USER_EXPIRED = "User Authentication Expired";
     public static final String ACCOUNT_EXPIRED = "Account Authentication Expired";
 
     /** Nobody in particular: a server without authentication. */
     public static final Identity ANONYMOUS = new Identity("", null, null, null, null, List.of(), null, USER_EXPIRED);
+
+    /**
+     * What an auth callout answered, kept to check the connection again when accounts change.
+     *
+     * @param account the account of the service
+     * @param sentinel the user that the client connected as in operator mode, else null
+     * @param bytes the size of the answer
+     */
+    public record Grant(String account, UserClaims sentinel, UserClaims user, int bytes) {}
+
+    /** A user that no callout admitted. */
+    public Identity(
+            String user,
+            String nkey,
+            String jwt,
+            String issuerKey,
+            String nameTag,
+            List<String> tags,
+            Instant expires,
+            String expiryError,
+            boolean management,
+            boolean bearer) {
+        this(user, nkey, jwt, issuerKey, nameTag, tags, expires, expiryError, management, bearer, null);
+    }
 
     /** A user that is not the control plane and has no bearer token. */
     public Identity(

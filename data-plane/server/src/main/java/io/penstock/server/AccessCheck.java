@@ -50,7 +50,7 @@ final class AccessCheck {
 
     private static void install(ServerOptions options, AuthConfig auth) throws AuthConfigException {
         try (Broker broker = Brokers.create(
-                Identities.create(options),
+                Identities.create(options, null),
                 options.broker().toBuilder().cluster(null).build())) {
             AccessControl.install(broker, auth, InstantSource.system()).close();
         }

@@ -9,6 +9,7 @@ import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.options.TraceOptions;
 import io.penstock.broker.system.AccountReports;
 import io.penstock.broker.system.SystemRequestException;
+import io.penstock.claims.NKeySigner;
 import io.penstock.jetstream.JetStream;
 import io.penstock.server.config.Configuration;
 import io.penstock.server.config.Flags;
@@ -93,11 +94,15 @@ final class Node implements Source {
     private MonitoringPart monitoring;
     private PortsFile portsFile;
 
+    /** Null unless the configuration needs one. */
+    private final NKeySigner serverKey;
+
     private Node(Flags flags, Configuration configuration) {
         this.flags = flags;
         this.options = configuration.options();
         this.configured = clock.instant();
-        this.identity = Identities.create(options);
+        this.serverKey = Identities.key(options);
+        this.identity = Identities.create(options, serverKey);
         this.broker = Brokers.create(identity, brokerOptions(options));
     }
 
@@ -112,6 +117,11 @@ final class Node implements Source {
                     Main.COMMAND + ": the log file "
                             + configuration.options().logging().file() + " cannot be written: " + e.getMessage());
         }
+        ServerOptions.Logging logging = configuration.options().logging();
+        if (logging.file() != null || logging.syslog() != null) {
+            // So far they are only on standard error.
+            configuration.warnings().forEach(warning -> log.warn(warning.toString()));
+        }
         Node node = new Node(flags, configuration);
         try {
             node.start();
@@ -121,6 +131,7 @@ final class Node implements Source {
             throw new ExitException(1, null);
         } finally {
             node.close();
+            log.flush();
         }
     }
 
@@ -138,7 +149,7 @@ final class Node implements Source {
         registerSignals();
         writePidFile();
         try {
-            access = AccessControl.install(broker, options.auth(), clock);
+            access = AccessControl.install(broker, options.auth(), serverKey, clock);
         } catch (AuthConfigException e) {
             throw new ExitException(1, Main.COMMAND + ": " + e.getMessage());
         }
@@ -522,7 +533,8 @@ final class Node implements Source {
                 logging.debug(),
                 logging.trace(),
                 logging.timestamps(),
-                logging.utc());
+                logging.utc(),
+                logging.syslog());
     }
 
     @Override

@@ -222,6 +222,7 @@ record Reload(List<String> changes, boolean auth) {
         changed("trace_headers", old.traceHeaders(), next.traceHeaders(), changes);
         changed("logtime", old.timestamps(), next.timestamps(), changes);
         changed("logtime_utc", old.utc(), next.utc(), changes);
+        changed("syslog", shown(old.syslog()), shown(next.syslog()), changes);
         changed("log_file", shown(old.file()), shown(next.file()), changes);
         changed("log_size_limit", old.sizeLimit(), next.sizeLimit(), changes);
         changed("log_max_num", old.maxFiles(), next.maxFiles(), changes);

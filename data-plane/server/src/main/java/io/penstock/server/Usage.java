@@ -24,6 +24,8 @@ final class Usage {
 
             Logging
                 -l, --log FILE                   log file instead of standard error
+                -s, --syslog                     log to the syslog of this machine
+                -r, --remote_syslog URL          log to udp://HOST:PORT, tcp://HOST:PORT or unix:///PATH
                 -T, --logtime                    time in front of each line (default true)
                 --logtime_utc                    time in UTC (default false)
                 -D, --debug                      debug lines

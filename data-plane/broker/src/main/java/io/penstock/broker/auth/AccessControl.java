@@ -2,9 +2,11 @@ package io.penstock.broker.auth;
 
 import io.penstock.broker.Account;
 import io.penstock.broker.Broker;
+import io.penstock.broker.callout.Callouts;
 import io.penstock.broker.sharing.Sharing;
 import io.penstock.broker.system.AccountReports;
 import io.penstock.broker.system.SystemServices;
+import io.penstock.claims.NKeySigner;
 import java.time.InstantSource;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +32,7 @@ public abstract sealed class AccessControl implements AutoCloseable permits Conf
         this.broker = broker;
         this.clock = clock;
         this.workers = workers;
+
         this.sharing = new Sharing(broker.accounts(), broker::identity, clock, System::nanoTime);
         var _ = workers.claims()
                 .scheduleAtFixedRate(this::expire, EXPIRY_CHECK_MILLIS, EXPIRY_CHECK_MILLIS, TimeUnit.MILLISECONDS);
@@ -51,7 +54,13 @@ public abstract sealed class AccessControl implements AutoCloseable permits Conf
      */
     public static AccessControl install(Broker broker, AuthConfig config, InstantSource clock)
             throws AuthConfigException {
-        Workers workers = Workers.start();
+        return install(broker, config, null, clock);
+    }
+
+    /** @param serverKey the key of the server's id, which signs callout requests; null when the id has none */
+    public static AccessControl install(Broker broker, AuthConfig config, NKeySigner serverKey, InstantSource clock)
+            throws AuthConfigException {
+        Workers workers = Workers.start(new Callouts(broker, serverKey, clock));
         try {
             return config.operator() == null
                     ? new ConfigAccess(broker, config, clock, workers)

@@ -1,6 +1,7 @@
 package io.penstock.broker.auth;
 
 import io.penstock.broker.ConnectionType;
+import io.penstock.broker.callout.CalloutConfig;
 import java.time.Duration;
 import java.util.List;
 
@@ -17,6 +18,7 @@ import java.util.List;
  * @param timeout time a connection has for its CONNECT, or null for the default (2 s; TLS timeout + 1 s with TLS)
  * @param mapTlsCertificates {@code tls.verify_and_map}: the user is the one the client certificate names
  * @param mapWebSocketCertificates the same for {@code websocket.tls.verify_and_map}
+ * @param callout the {@code auth_callout} block, or null
  */
 public record AuthorizationConfig(
         String user,
@@ -27,13 +29,38 @@ public record AuthorizationConfig(
         PermissionsConfig defaultPermissions,
         Duration timeout,
         boolean mapTlsCertificates,
-        boolean mapWebSocketCertificates) {
+        boolean mapWebSocketCertificates,
+        CalloutConfig callout) {
     /** No {@code authorization} block. */
     public static final AuthorizationConfig NONE =
             new AuthorizationConfig(null, null, null, List.of(), null, null, null, false);
 
     public AuthorizationConfig {
         users = List.copyOf(users);
+    }
+
+    /** Without auth callout. */
+    public AuthorizationConfig(
+            String user,
+            String password,
+            String token,
+            List<UserConfig> users,
+            PermissionsConfig permissions,
+            PermissionsConfig defaultPermissions,
+            Duration timeout,
+            boolean mapTlsCertificates,
+            boolean mapWebSocketCertificates) {
+        this(
+                user,
+                password,
+                token,
+                users,
+                permissions,
+                defaultPermissions,
+                timeout,
+                mapTlsCertificates,
+                mapWebSocketCertificates,
+                null);
     }
 
     /** Without users named by the certificates of WebSocket clients. */

@@ -5,6 +5,7 @@ import io.penstock.broker.AuthResult;
 import io.penstock.broker.Broker;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.Connection;
+import io.penstock.broker.Identity;
 import io.penstock.broker.system.AccountReports;
 import io.penstock.broker.system.SystemAccount;
 import io.penstock.broker.system.SystemServices;
@@ -15,6 +16,7 @@ import java.util.NoSuchElementException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /** Accounts and users as the configuration lists them. */
 final class ConfigAccess extends AccessControl {
@@ -26,12 +28,16 @@ final class ConfigAccess extends AccessControl {
 
     private Set<String> names;
 
+    /** Null without {@code auth_callout}. */
+    private ConfigCallout callout;
+
     ConfigAccess(Broker broker, AuthConfig config, InstantSource clock, Workers workers) throws AuthConfigException {
         super(broker, clock, workers);
         this.config = config;
         ConfiguredAccounts accounts = prepare(config);
-        this.authenticator = new SwitchingAuthenticator(
-                new ConfigAuthenticator(config, broker.accounts(), workers.authentication()));
+        ConfigAuthenticator users = new ConfigAuthenticator(config, broker.accounts(), workers.authentication());
+        this.callout = callout(config, users);
+        this.authenticator = new SwitchingAuthenticator(callout == null ? users : callout);
         broker.accounts().setSystem(ConfiguredAccounts.systemName(config));
         accounts.apply(broker.accounts(), sharing);
         String refusal = accounts.firstRefusal(sharing);
@@ -43,6 +49,12 @@ final class ConfigAccess extends AccessControl {
                 SystemAccount.start(broker, sharing, null, workers.claims(), clock, !config.systemAccountDisabled());
         names.forEach(name -> system.accountAdded(broker.accounts().getOrCreate(name)));
         broker.setAuthenticator(authenticator);
+    }
+
+    private ConfigCallout callout(AuthConfig from, ConfigAuthenticator users) throws AuthConfigException {
+        return from.authorization().callout() == null
+                ? null
+                : new ConfigCallout(from, users, broker.accounts(), workers.callouts(), clock);
     }
 
     private ConfiguredAccounts prepare(AuthConfig config) throws AuthConfigException {
@@ -74,8 +86,9 @@ final class ConfigAccess extends AccessControl {
         }
         ConfiguredAccounts accounts = prepare(next);
         ConfigAuthenticator users = new ConfigAuthenticator(next, broker.accounts(), workers.authentication());
+        callout = callout(next, users);
         accounts.apply(broker.accounts(), sharing);
-        authenticator.switchTo(users);
+        authenticator.switchTo(callout == null ? users : callout);
         Set<String> gone = new HashSet<>(names);
         gone.removeAll(accounts.names());
         gone.remove(ConfiguredAccounts.systemName(next));
@@ -97,7 +110,14 @@ final class ConfigAccess extends AccessControl {
         if (connection.account() == null || connection.isClosed()) {
             return;
         }
-        authenticator.authenticate(connection.request(), connection.info(), result -> {
+        Identity.Grant grant = connection.identity().grant();
+        if (grant != null) {
+            if (callout == null || !callout.honours(grant)) {
+                connection.close(ClosedReason.AUTHENTICATION_FAILURE, AuthResult.VIOLATION);
+            }
+            return;
+        }
+        Consumer<AuthResult> apply = result -> {
             if (result instanceof AuthResult.Accepted accepted && accepted.account() == connection.account()) {
                 if (!LiveUsers.same(accepted.permissions(), connection.permissions())) {
                     connection.updatePermissions(accepted.permissions());
@@ -108,7 +128,12 @@ final class ConfigAccess extends AccessControl {
             } else {
                 connection.close(ClosedReason.AUTHENTICATION_FAILURE, AuthResult.VIOLATION);
             }
-        });
+        };
+        if (callout == null) {
+            authenticator.authenticate(connection.request(), connection.info(), apply);
+        } else {
+            callout.recheck(connection.request(), connection.info(), apply);
+        }
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.penstock.broker.auth;
 
+import io.penstock.broker.Account;
 import io.penstock.broker.AuthResult;
+import io.penstock.broker.Broker;
 import io.penstock.broker.BrokerEvents;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.Connection;
@@ -10,11 +12,14 @@ import io.penstock.broker.resolver.AccountDirectory;
 import io.penstock.broker.resolver.ClaimsListener;
 import io.penstock.broker.resolver.LoadedAccount;
 import io.penstock.claims.InvalidTokenException;
+import io.penstock.claims.UserClaims;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 
 /**
@@ -27,19 +32,28 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
     /** Far longer than claims take from their date to being in force. */
     private static final Duration SETTLING = Duration.ofSeconds(10);
 
+    private final Broker broker;
     private final AccountDirectory accounts;
     private final UserVerifier verifier;
     private final VerifiedTokens tokens;
+    private final OperatorCallout callout;
     private final InstantSource clock;
     private final Executor executor;
 
+    /** The accounts whose claims have a callout. */
+    private final Set<String> withCallout = ConcurrentHashMap.newKeySet();
+
     LiveUsers(
+            Broker broker,
             AccountDirectory accounts,
             UserVerifier verifier,
             VerifiedTokens tokens,
+            OperatorCallout callout,
             InstantSource clock,
             Executor executor) {
+        this.broker = broker;
         this.accounts = accounts;
+        this.callout = callout;
         this.verifier = verifier;
         this.tokens = tokens;
         this.clock = clock;
@@ -51,6 +65,24 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
         for (Connection connection : List.copyOf(account.account().connections())) {
             recheck(connection, account);
         }
+        boolean had = account.claims().authorization().isEnabled()
+                ? !withCallout.add(account.key())
+                : withCallout.remove(account.key());
+        if (had) {
+            broker.connections().forEach(connection -> recheckPlacedBy(account, connection));
+        }
+    }
+
+    /** Checks a user that the callout of {@code home} placed in another account. */
+    private void recheckPlacedBy(LoadedAccount home, Connection connection) {
+        Identity.Grant grant = connection.identity().grant();
+        Account bound = connection.account();
+        if (grant != null && bound != null && grant.account().equals(home.key()) && bound != home.account()) {
+            LoadedAccount target = accounts.find(bound.name());
+            if (target != null) {
+                recheck(connection, target);
+            }
+        }
     }
 
     // Claims that came into force while this connection was being authenticated have not seen it. They are dated before
@@ -60,14 +92,34 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
         LoadedAccount account = connection.account() == null
                 ? null
                 : accounts.find(connection.account().name());
-        if (account != null && !account.applied().plus(SETTLING).isBefore(connection.started())) {
+        Identity.Grant grant = connection.identity().grant();
+        if (account != null
+                && (isRecent(account, connection)
+                        || (grant != null && isRecent(accounts.find(grant.account()), connection)))) {
             executor.execute(() -> recheck(connection, account));
         }
     }
 
+    private static boolean isRecent(LoadedAccount account, Connection connection) {
+        return account == null || !account.applied().plus(SETTLING).isBefore(connection.started());
+    }
+
+    private AuthResult.Accepted admit(Connection connection, Identity identity, LoadedAccount account, Instant now)
+            throws RefusedException, InvalidTokenException {
+        if (identity.grant() != null) {
+            return callout.admit(identity.grant(), account, identity.user(), connection.info(), now);
+        }
+        UserClaims user = tokens.decode(identity.jwt());
+        if (OperatorCallout.isSentinel(user, account.claims())) {
+            throw new RefusedException("the user needs the callout");
+        }
+        return OperatorCallout.direct(
+                verifier.admit(user, identity.jwt(), account, null, connection.info(), now), account.claims());
+    }
+
     private void recheck(Connection connection, LoadedAccount account) {
         Identity identity = connection.identity();
-        if (identity == null || identity.jwt() == null || connection.isClosed()) {
+        if (identity == null || (identity.jwt() == null && identity.grant() == null) || connection.isClosed()) {
             return;
         }
         Instant now = clock.instant();
@@ -76,8 +128,7 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
             return;
         }
         try {
-            AuthResult.Accepted fresh = verifier.admit(
-                    tokens.decode(identity.jwt()), identity.jwt(), account, null, connection.info(), now);
+            AuthResult.Accepted fresh = admit(connection, identity, account, now);
             if (fresh.identity().management() != identity.management()) {
                 throw new RefusedException("the role of the signing key has changed");
             }

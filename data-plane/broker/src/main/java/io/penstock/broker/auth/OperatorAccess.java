@@ -5,6 +5,7 @@ import io.penstock.broker.AuthResult;
 import io.penstock.broker.Broker;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.Connection;
+import io.penstock.broker.Identity;
 import io.penstock.broker.ServerIdentity;
 import io.penstock.broker.resolver.AccountDirectory;
 import io.penstock.broker.resolver.ClaimsException;
@@ -16,6 +17,8 @@ import io.penstock.broker.resolver.TrustChain;
 import io.penstock.broker.system.AccountReports;
 import io.penstock.broker.system.SystemAccount;
 import io.penstock.broker.system.SystemServices;
+import io.penstock.claims.InvalidTokenException;
+import io.penstock.claims.JwtDecoder;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeys;
 import java.io.IOException;
@@ -66,15 +69,17 @@ final class OperatorAccess extends AccessControl {
                 broker.identity().cluster());
         VerifiedTokens tokens = new VerifiedTokens();
         UserVerifier verifier = new UserVerifier(trust);
+        OperatorCallout callout = new OperatorCallout(directory, verifier, workers.callouts(), clock);
         this.authenticator = new OperatorAuthenticator(
                 directory,
                 verifier,
                 tokens,
+                callout,
                 config.pinnedAccounts(),
                 config.defaultSentinel(),
                 clock,
                 workers.authentication());
-        LiveUsers live = new LiveUsers(directory, verifier, tokens, clock, workers.claims());
+        LiveUsers live = new LiveUsers(broker, directory, verifier, tokens, callout, clock, workers.claims());
         boolean hasSystem = systemName != null;
         if (hasSystem) {
             broker.accounts().setSystem(systemName);
@@ -122,6 +127,10 @@ final class OperatorAccess extends AccessControl {
             throw new AuthConfigException(
                     "operator mode takes accounts and users from JWTs; remove accounts, users, user"
                             + " and token from the configuration");
+        }
+        if (authorization.callout() != null) {
+            throw new AuthConfigException(
+                    "operators do not allow authorization callouts to be configured directly; set authorization in the account's JWT");
         }
         if (config.noAuthUser() != null) {
             throw new AuthConfigException("no_auth_user not compatible with Trusted Operator; remove one of them");
@@ -260,6 +269,16 @@ final class OperatorAccess extends AccessControl {
         }
     }
 
+    /** Whether the client itself presented the JWT that led to its callout. */
+    private static boolean isOwnSentinel(Connection connection, Identity.Grant grant) {
+        String jwt = connection.request().jwt();
+        try {
+            return jwt != null && JwtDecoder.decodeUser(jwt).equals(grant.sentinel());
+        } catch (InvalidTokenException _) {
+            return false;
+        }
+    }
+
     /** Closes the connections of accounts that are no longer pinned, and those let in by a sentinel that is gone. */
     private void closeRefused(OperatorConfig next) {
         String sentinel = config.defaultSentinel();
@@ -269,10 +288,14 @@ final class OperatorAccess extends AccessControl {
             if (account == null) {
                 continue;
             }
-            boolean unpinned =
-                    !next.pinnedAccounts().isEmpty() && !next.pinnedAccounts().contains(account.name());
+            Identity.Grant grant = connection.identity().grant();
+            boolean unpinned = !next.pinnedAccounts().isEmpty()
+                    && (!next.pinnedAccounts().contains(account.name())
+                            || (grant != null && !next.pinnedAccounts().contains(grant.account())));
             boolean bySentinel = sentinelGone
-                    && sentinel.equals(connection.identity().jwt())
+                    && (grant == null
+                            ? sentinel.equals(connection.identity().jwt())
+                            : !isOwnSentinel(connection, grant))
                     && !sentinel.equals(connection.request().jwt());
             if (unpinned || bySentinel) {
                 connection.close(ClosedReason.AUTHENTICATION_FAILURE, AuthResult.VIOLATION);

@@ -6,6 +6,7 @@ import io.penstock.broker.ClosedReason;
 import io.penstock.broker.ConnectRequest;
 import io.penstock.broker.ConnectionInfo;
 import io.penstock.broker.ConnectionType;
+import io.penstock.broker.callout.Login;
 import io.penstock.broker.ratelimit.ConnectDecision;
 import io.penstock.broker.resolver.AccountDirectory;
 import io.penstock.broker.resolver.LoadedAccount;
@@ -24,6 +25,7 @@ final class OperatorAuthenticator implements Authenticator {
     private final AccountDirectory accounts;
     private final UserVerifier verifier;
     private final VerifiedTokens tokens;
+    private final OperatorCallout callout;
     private volatile Set<String> pinned;
     private volatile String defaultSentinel;
     private final InstantSource clock;
@@ -35,6 +37,7 @@ final class OperatorAuthenticator implements Authenticator {
             AccountDirectory accounts,
             UserVerifier verifier,
             VerifiedTokens tokens,
+            OperatorCallout callout,
             List<String> pinned,
             String sentinel,
             InstantSource clock,
@@ -42,6 +45,7 @@ final class OperatorAuthenticator implements Authenticator {
         this.accounts = accounts;
         this.verifier = verifier;
         this.tokens = tokens;
+        this.callout = callout;
         this.pinned = Set.copyOf(pinned);
         this.defaultSentinel = sentinel;
         this.clock = clock;
@@ -92,12 +96,14 @@ final class OperatorAuthenticator implements Authenticator {
             requirePinned(token.claims().account());
             var _ = accounts.lookup(token.claims().account())
                     .whenCompleteAsync(
-                            (account, failure) -> answer.accept(
-                                    failure == null
-                                            ? finish(token, account, request, connection)
-                                            : AuthResult.violation(
-                                                    "account " + token.claims().account() + " cannot be used: "
-                                                            + failure.getMessage())),
+                            (account, failure) -> {
+                                if (failure == null) {
+                                    finish(token, account, request, connection, answer);
+                                } else {
+                                    answer.accept(AuthResult.violation("account "
+                                            + token.claims().account() + " cannot be used: " + failure.getMessage()));
+                                }
+                            },
                             executor);
         } catch (ProxyRequiredException e) {
             answer.accept(new AuthResult.Rejected(AuthResult.VIOLATION, ClosedReason.PROXY_REQUIRED, e.getMessage()));
@@ -151,9 +157,13 @@ final class OperatorAuthenticator implements Authenticator {
         }
     }
 
-    private void requirePinned(String account) throws RefusedException {
+    private boolean isPinned(String account) {
         Set<String> allowed = pinned;
-        if (!allowed.isEmpty() && !allowed.contains(account)) {
+        return allowed.isEmpty() || allowed.contains(account);
+    }
+
+    private void requirePinned(String account) throws RefusedException {
+        if (!isPinned(account)) {
             pinnedFailures.increment();
             throw new RefusedException("account " + account + " is not among resolver_pinned_accounts");
         }
@@ -167,7 +177,31 @@ final class OperatorAuthenticator implements Authenticator {
         return account.account().rateLimiter().refuseEarly(user.subject(), UserVerifier.rates(user), System.nanoTime());
     }
 
-    private AuthResult finish(Token token, LoadedAccount account, ConnectRequest request, ConnectionInfo connection) {
+    private void finish(
+            Token token,
+            LoadedAccount account,
+            ConnectRequest request,
+            ConnectionInfo connection,
+            Consumer<AuthResult> answer) {
+        switch (verify(token, account, request, connection)) {
+            case AuthResult.Accepted user
+            when OperatorCallout.isSentinel(token.claims(), account.claims()) ->
+                callout.ask(
+                        account,
+                        token.claims(),
+                        new Login(request, connection, user.identity()),
+                        this::isPinned,
+                        answer);
+            case AuthResult.Accepted user -> answer.accept(OperatorCallout.direct(user, account.claims()));
+            case AuthResult.Rejected rejected ->
+                answer.accept(
+                        account.claims().authorization().isEnabled()
+                                ? rejected.reportedTo(account.account())
+                                : rejected);
+        }
+    }
+
+    private AuthResult verify(Token token, LoadedAccount account, ConnectRequest request, ConnectionInfo connection) {
         try {
             ConnectDecision.Refused refused = refuseEarly(token.claims(), account);
             if (refused != null) {

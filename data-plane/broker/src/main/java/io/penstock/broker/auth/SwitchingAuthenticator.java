@@ -36,6 +36,14 @@ final class SwitchingAuthenticator implements Authenticator {
 
     @Override
     public void authenticate(ConnectRequest request, ConnectionInfo connection, Consumer<AuthResult> answer) {
-        current.authenticate(request, connection, answer);
+        Authenticator asked = current;
+        asked.authenticate(request, connection, result -> {
+            // A reload does not see connections that wait for their answer.
+            if (asked != current && result instanceof AuthResult.Accepted) {
+                authenticate(request, connection, answer);
+            } else {
+                answer.accept(result);
+            }
+        });
     }
 }

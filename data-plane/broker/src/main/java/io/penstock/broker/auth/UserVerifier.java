@@ -1,5 +1,6 @@
 package io.penstock.broker.auth;
 
+import io.penstock.broker.Account;
 import io.penstock.broker.AuthResult;
 import io.penstock.broker.ConnectRequest;
 import io.penstock.broker.ConnectionInfo;
@@ -31,7 +32,7 @@ final class UserVerifier {
     }
 
     /**
-     * Admits a user to an account, or refuses it.
+     * Admits a user to an account, or refuses it. Whether the user must go through a callout is for the caller to check.
      *
      * @param claims of a JWT whose own signature has been verified
      * @param jwt the token itself
@@ -51,9 +52,7 @@ final class UserVerifier {
             throw new RefusedException("account " + account.key() + " is not signed by a trusted operator");
         }
         io.penstock.claims.UserLimits limits = effectiveLimits(claims, account);
-        if (limits.proxyRequired()) {
-            throw new RefusedException("user " + claims.subject() + " must come through a trusted proxy");
-        }
+        requireDirect(claims, limits);
         if (account.isExpired(now)) {
             throw new RefusedException("account " + account.key() + " has expired");
         }
@@ -63,29 +62,60 @@ final class UserVerifier {
         if (issuer.isEarly(now)) {
             throw new RefusedException("account " + account.key() + " is not valid yet");
         }
-        if (issuer.authorization().isEnabled()
-                && !issuer.authorization().authUsers().contains(claims.subject())) {
-            throw new RefusedException("account " + account.key() + " demands auth callout for user " + claims.subject()
-                    + ", and this server has no auth callout");
-        }
+
         if (limits.bearerToken() && issuer.limits().disallowBearer()) {
             throw new RefusedException("account " + account.key() + " does not allow bearer tokens");
         }
-        if (!ConnectionTypes.allow(limits.connectionTypes(), connection.type())) {
-            throw new RefusedException("user " + claims.subject() + " may not connect by " + connection.type());
-        }
+        requireType(claims, limits, connection);
         if (request != null && !limits.bearerToken()) {
             NonceSignature.require(claims.subject(), connection.nonce(), request.signature());
         }
         if (issuer.isRevoked(claims.subject(), claims.registered().issuedAt())) {
             throw new RefusedException.Revoked("user " + claims.subject() + " has been revoked");
         }
+        return accept(claims, jwt, limits, account, windowEnd(claims, limits, connection, now));
+    }
+
+    /** Admits a user of an auth callout to an account of the configuration, which has no claims. */
+    static AuthResult.Accepted admitPlain(UserClaims claims, Account account, ConnectionInfo connection, Instant now)
+            throws RefusedException {
+        io.penstock.claims.UserLimits limits = claims.limits();
+        requireDirect(claims, limits);
+        requireType(claims, limits, connection);
+        Instant end = earlier(instant(claims.registered().expiresAt()), windowEnd(claims, limits, connection, now));
+        Identity identity =
+                new Identity(claims.subject(), null, null, null, null, claims.tags(), end, Identity.USER_EXPIRED);
+        Permissions permissions = PermissionRules.compile(PermissionRules.of(limits.permissions()), null);
+        return new AuthResult.Accepted(account, identity, permissions, bounds(claims, limits));
+    }
+
+    private static void requireDirect(UserClaims claims, io.penstock.claims.UserLimits limits) throws RefusedException {
+        if (limits.proxyRequired()) {
+            throw new RefusedException("user " + claims.subject() + " must come through a trusted proxy");
+        }
+    }
+
+    private static void requireType(UserClaims claims, io.penstock.claims.UserLimits limits, ConnectionInfo connection)
+            throws RefusedException {
+        if (!ConnectionTypes.allow(limits.connectionTypes(), connection.type())) {
+            throw new RefusedException("user " + claims.subject() + " may not connect by " + connection.type());
+        }
+    }
+
+    private static UserLimits bounds(UserClaims claims, io.penstock.claims.UserLimits limits) throws RefusedException {
+        return new UserLimits(ClaimLimit.of(limits.subscriptions()), ClaimLimit.of(limits.payload()), rates(claims));
+    }
+
+    /** Checks the source and the time of day; gives the end of the time window, or null without one. */
+    private static Instant windowEnd(
+            UserClaims claims, io.penstock.claims.UserLimits limits, ConnectionInfo connection, Instant now)
+            throws RefusedException {
         if (!SourceRanges.allow(limits.sources(), connection.remoteHost())) {
             throw new RefusedException("user " + claims.subject() + " may not come from " + connection.remoteHost());
         }
         Duration stay = TimeWindows.remaining(windows(limits), limits.timesLocation(), now)
                 .orElseThrow(() -> new RefusedException("user " + claims.subject() + " may not connect at this time"));
-        return accept(claims, jwt, limits, account, stay.isZero() ? null : now.plus(stay));
+        return stay.isZero() ? null : now.plus(stay);
     }
 
     private static List<TimeWindows.Window> windows(io.penstock.claims.UserLimits limits) {
@@ -156,9 +186,7 @@ final class UserVerifier {
                 accountFirst ? Identity.ACCOUNT_EXPIRED : Identity.USER_EXPIRED,
                 isManagement(claims, account.claims()),
                 limits.bearerToken());
-        UserLimits bounds =
-                new UserLimits(ClaimLimit.of(limits.subscriptions()), ClaimLimit.of(limits.payload()), rates(claims));
-        return new AuthResult.Accepted(account.account(), identity, permissions, bounds);
+        return new AuthResult.Accepted(account.account(), identity, permissions, bounds(claims, limits));
     }
 
     static RateLimits rates(UserClaims claims) throws RefusedException {

@@ -72,7 +72,7 @@ public final class ClientRegistry {
     void authenticationFailed(ClientConnection connection, AuthResult.Rejected rejected) {
         counters.authenticationErrors.increment();
         connection.log("authentication failed: {}", rejected.detail());
-        events.tell(listener -> listener.authenticationFailed(connection, rejected.reason(), rejected.detail()));
+        events.tell(listener -> listener.authenticationFailed(connection, rejected));
     }
 
     void rateLimited(Account account, ClientConnection connection, RateLimit limit) {

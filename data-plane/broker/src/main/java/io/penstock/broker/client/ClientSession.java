@@ -207,7 +207,9 @@ public final class ClientSession implements ProtocolSink {
         if (!throttle.admitConnect(bound, accepted.limits().rates())) {
             return;
         }
-        if (!connection.memory.bind(bound, identity, request)) {
+        Identity.Grant grant = identity.grant();
+        if (!connection.memory.bind(bound, identity, request)
+                || (grant != null && !connection.memory.tryCharge(2L * grant.bytes()))) {
             connection.close(ClosedReason.SUBSCRIPTION_MEMORY_EXCEEDED, ErrorText.ACCOUNT_CONNECTIONS);
             return;
         }

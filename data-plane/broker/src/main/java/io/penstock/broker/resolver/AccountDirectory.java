@@ -279,11 +279,7 @@ public final class AccountDirectory {
         SharingSpec shares = ClaimsToAccount.sharing(claims);
         RateLimits rates = ClaimsToAccount.rates(claims);
         boolean first = !loaded.containsKey(key);
-        if (claims.authorization().isEnabled()) {
-            LOG.warn(
-                    "account {} demands auth callout, which this server does not have: only its auth_users are admitted",
-                    key);
-        }
+
         Account account = registry.getOrCreate(key);
         LoadedAccount now = new LoadedAccount(account, claims, jwt, clock.instant());
         // Before anything can be bound to the account by the new claims, its limits must stand.

@@ -3,6 +3,7 @@ package io.penstock.broker.system;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.Account;
 import io.penstock.broker.AccountRegistry;
+import io.penstock.broker.AuthResult;
 import io.penstock.broker.Broker;
 import io.penstock.broker.BrokerEvents;
 import io.penstock.broker.ClosedReason;
@@ -125,14 +126,27 @@ final class SystemEvents implements BrokerEvents {
     }
 
     @Override
-    public void authenticationFailed(Connection connection, ClosedReason reason, String detail) {
+    public void authenticationFailed(Connection connection, AuthResult.Rejected rejected) {
+        ClosedReason reason = rejected.reason();
         // A client that failed belongs to nobody: only the account of servers without accounts may hear of it, since
         // what was tried says something of whoever it was tried for.
-        if (!connection.request().implicit()) {
+        if (rejected.callout() == null && !connection.request().implicit()) {
             Account global = broker.accounts().find(AccountRegistry.GLOBAL);
             publish(global, ACCOUNT_AUTH_ERROR, () -> disconnect(connection, reason));
         }
         publish(serverSubject("CLIENT.AUTH.ERR"), () -> disconnect(connection, reason));
+        calloutFailed(connection, rejected);
+    }
+
+    /** Tells the account of an auth callout why a login failed. */
+    private void calloutFailed(Connection connection, AuthResult.Rejected rejected) {
+        publish(rejected.callout(), ACCOUNT_AUTH_ERROR, () -> {
+            ObjectNode event = disconnect(connection, rejected.reason()).put("reason", rejected.detail());
+            ObjectNode client = event.withObjectProperty("client")
+                    .put("acc", rejected.callout().name());
+            Json.putPresent(client, "user", connection.request().user());
+            return event;
+        });
     }
 
     /** The account itself hears it too, so it names the client without its address or token. */

@@ -49,7 +49,7 @@ class ClaimFormsTest {
     }
 
     @Test
-    void authCalloutAdmitsItsOwnUsersOnlyAndClosesTheOthers() throws Exception {
+    void aNewAuthCalloutClosesAllButItsOwnUsers() throws Exception {
         NKeyPair service = pair(KeyType.USER);
         push(account, "", "");
         try (TestingWire before = plainUser("")) {
@@ -61,7 +61,6 @@ class ClaimFormsTest {
 
             assertThat(before.next()).isEqualTo(VIOLATION);
         }
-        assertRefused(plainUser(""));
         assertWorks(dial(broker.port(), RawTokens.current("user", service, account, "", NO_USER_LIMITS), service));
     }
 

@@ -1,6 +1,7 @@
 package io.penstock.server.config;
 
 import io.penstock.protocol.Durations;
+import io.penstock.server.config.account.CalloutReader;
 import io.penstock.server.config.account.PermissionsReader;
 import io.penstock.server.config.account.UsersReader;
 import io.penstock.server.config.syntax.ConfigException;
@@ -38,7 +39,7 @@ final class AuthorizationReader extends BlockReader {
             case "users" -> options.users = UsersReader.read(value, problems);
             case "default_permission", "default_permissions", "permissions" ->
                 options.defaultPermissions = PermissionsReader.read(value, problems);
-            case "auth_callout", "auth_hook" -> problems.unavailable(key, value, "authentication by a service is");
+            case "auth_callout", "auth_hook" -> options.callout = CalloutReader.read(value, problems);
             case "proxy_required" -> {
                 if (Values.flag(value)) {
                     problems.unavailable(key, value, "trusted proxies are");

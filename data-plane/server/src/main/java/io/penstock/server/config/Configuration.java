@@ -42,6 +42,7 @@ public record Configuration(ServerOptions options, List<ConfigProblem> warnings,
             problems.throwIfAny();
         }
         flags.applyTo(draft);
+        flags.advise(problems);
         OptionsValidator.check(draft, problems);
         problems.throwIfAny();
         return new Configuration(draft.build(), problems.warnings(), problems.isSuspect());

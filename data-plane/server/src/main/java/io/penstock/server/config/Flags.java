@@ -1,6 +1,9 @@
 package io.penstock.server.config;
 
 import io.penstock.server.config.syntax.ConfigException;
+import io.penstock.server.config.syntax.Position;
+import io.penstock.server.config.value.Problems;
+import io.penstock.server.log.SyslogAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -252,7 +255,9 @@ public final class Flags {
         }
         cluster(draft);
         tls(draft);
-        refuseUnavailable();
+        if (values.containsKey("remote_syslog")) {
+            draft.remoteSyslog = syslogAddress(text("remote_syslog"), null);
+        }
     }
 
     private static void apply(String name, String value, OptionsDraft draft) {
@@ -288,6 +293,7 @@ public final class Flags {
             case "max_traced_msg_len" -> draft.maxTracedMessage = (int) Long.parseLong(value);
             case "logtime" -> draft.logTime = on;
             case "logtime_utc" -> draft.logTimeUtc = on;
+            case "syslog" -> draft.syslog = on;
             case "debug" -> draft.debug = on;
             case "trace" -> draft.trace = on;
             case "DV" -> {
@@ -304,7 +310,7 @@ public final class Flags {
                 draft.traceVerbose = on;
             }
             default -> {
-                // Read elsewhere: TLS, the configuration file, requests, and what is refused.
+                // Read elsewhere: TLS, the configuration file, requests, remote syslog and the profiling port.
             }
         }
     }
@@ -335,13 +341,19 @@ public final class Flags {
         }
     }
 
-    private void refuseUnavailable() throws ConfigException {
-        if (isOn("syslog") || !text("remote_syslog").isEmpty()) {
-            throw new ConfigException(
-                    null, "--syslog: logging to syslog is not available in this version; use --log FILE");
+    /** Null for an empty text. */
+    static SyslogAddress syslogAddress(String url, Position position) throws ConfigException {
+        try {
+            return url.isBlank() ? null : SyslogAddress.parse(url.strip());
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(position, "remote_syslog: " + e.getMessage());
         }
+    }
+
+    /** Adds a warning for each flag that is accepted but has no effect. */
+    void advise(Problems problems) {
         if (!text("profile").isEmpty() && !text("profile").equals("0")) {
-            throw new ConfigException(null, "--profile: a profiling port is not available in this version");
+            problems.advise(null, "--profile is ignored: " + UnavailableReader.NO_PROFILING);
         }
     }
 

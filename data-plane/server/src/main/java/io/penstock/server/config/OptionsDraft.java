@@ -6,11 +6,13 @@ import io.penstock.broker.auth.AuthorizationConfig;
 import io.penstock.broker.auth.OperatorConfig;
 import io.penstock.broker.auth.PermissionsConfig;
 import io.penstock.broker.auth.UserConfig;
+import io.penstock.broker.callout.CalloutConfig;
 import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.options.WebSocketOptions;
 import io.penstock.broker.resolver.ResolverConfig;
 import io.penstock.broker.sharing.MappingConfig;
 import io.penstock.broker.tls.TlsOptions;
+import io.penstock.server.log.SyslogAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -68,6 +70,7 @@ final class OptionsDraft {
 
     PermissionsConfig defaultPermissions;
     Duration authTimeout;
+    CalloutConfig callout;
     final List<AccountConfig> accounts = new ArrayList<>();
     final List<MappingConfig> mappings = new ArrayList<>();
     String noAuthUser;
@@ -91,6 +94,8 @@ final class OptionsDraft {
     boolean logTime = true;
     boolean logTimeUtc;
     int maxTracedMessage;
+    boolean syslog;
+    SyslogAddress remoteSyslog;
 
     String httpHost;
     int httpPort;
@@ -124,7 +129,8 @@ final class OptionsDraft {
                         traceHeaders,
                         logTime,
                         logTimeUtc,
-                        maxTracedMessage),
+                        maxTracedMessage,
+                        remoteSyslog == null && syslog ? SyslogAddress.LOCAL : remoteSyslog),
                 new ServerOptions.Monitoring(
                         Objects.requireNonNullElse(emptyToNull(httpHost), listenHost),
                         httpPort,
@@ -179,7 +185,8 @@ final class OptionsDraft {
                 defaultPermissions,
                 authTimeout,
                 mapTlsCertificates,
-                mapWebSocketCertificates);
+                mapWebSocketCertificates,
+                callout);
         return new AuthConfig(
                 authorization, accounts, mappings, noAuthUser, systemAccount, noSystemAccount, operator());
     }

@@ -180,16 +180,8 @@ final class OptionsReader extends BlockReader {
             case "logfile", "log_file" -> options.logFile = path(value);
             case "logfile_size_limit", "log_size_limit" -> options.logSizeLimit = Values.whole(value);
             case "logfile_max_num", "log_max_num" -> options.logMaxFiles = Values.small(key, value);
-            case "syslog" -> {
-                if (Values.flag(value)) {
-                    problems.unavailable(key, value, "logging to syslog is");
-                }
-            }
-            case "remote_syslog" -> {
-                if (!Values.text(value).isEmpty()) {
-                    problems.unavailable(key, value, "logging to syslog is");
-                }
-            }
+            case "syslog" -> options.syslog = Values.flag(value);
+            case "remote_syslog" -> options.remoteSyslog = Flags.syslogAddress(Values.text(value), value.position());
             default -> {
                 return false;
             }

@@ -2,6 +2,7 @@ package io.penstock.server.config;
 
 import io.penstock.broker.auth.AuthConfig;
 import io.penstock.broker.options.BrokerOptions;
+import io.penstock.server.log.SyslogAddress;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -61,6 +62,7 @@ public record ServerOptions(
      * @param timestamps time at the start of each line; on by default
      * @param utc time in UTC instead of local time
      * @param maxTracedBytes longest text of a traced message; 0 is unlimited
+     * @param syslog where the log goes when there is no file, or null
      */
     public record Logging(
             Path file,
@@ -72,7 +74,8 @@ public record ServerOptions(
             boolean traceHeaders,
             boolean timestamps,
             boolean utc,
-            int maxTracedBytes) {}
+            int maxTracedBytes,
+            SyslogAddress syslog) {}
 
     /**
      * Monitoring over HTTP.

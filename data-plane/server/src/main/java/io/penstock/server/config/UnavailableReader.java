@@ -11,6 +11,9 @@ import java.util.Set;
  * (a listener that nobody is asked to use, a tuning value, a feature turned off) is accepted with a warning.
  */
 final class UnavailableReader {
+    static final String NO_PROFILING =
+            "no port is opened and /debug/pprof is not served; profile the JVM with Flight Recorder (jcmd PID JFR.start)";
+
     private static final Set<String> LEAF_NEEDS = Set.of("remotes");
 
     private final Problems problems;
@@ -57,7 +60,7 @@ final class UnavailableReader {
             }
             case "prof_port" -> {
                 if (Values.whole(value) != 0) {
-                    problems.unavailable(key, value, "a profiling port is");
+                    problems.ignored(key, value, NO_PROFILING);
                 }
             }
             case "prof_block_rate" -> Values.whole(value);

@@ -9,18 +9,22 @@ import java.time.Clock;
 
 /**
  * The server's log: {@code [pid] 2006/01/02 15:04:05.000000 [INF] text}, one line an event, to standard error or a file.
- * Safe for several threads; a line is written whole before the call returns.
+ * Safe for several threads; a line is written whole before the call returns. With {@link Syslog} it is queued instead.
  */
 public final class ServerLog {
     private static final ServerLog INSTANCE =
             new ServerLog(new FileOutputStream(FileDescriptor.err), pid(), Clock.systemUTC());
 
     private final OutputStream standardError;
+    private final long pid;
     private final String prefix;
     private final Clock clock;
 
     /** Guarded by this. */
     private LogFile file;
+
+    /** Null unless lines go to syslog. Guarded by this. */
+    private Syslog syslog;
 
     /** Guarded by this. */
     private LineTime time = new LineTime(false);
@@ -34,6 +38,7 @@ public final class ServerLog {
         this.standardError = standardError;
         this.prefix = "[" + pid + "] ";
         this.clock = clock;
+        this.pid = pid;
     }
 
     /** As the launcher says: to find it out takes longer. */
@@ -56,6 +61,14 @@ public final class ServerLog {
             file.close();
         }
         file = opened;
+        SyslogAddress address = opened == null ? newSettings.syslog() : null;
+        if (syslog != null && !syslog.address().equals(address)) {
+            syslog.close();
+            syslog = null;
+        }
+        if (syslog == null && address != null) {
+            syslog = new Syslog(address, pid, standardError);
+        }
         if (newSettings.utc() != settings.utc()) {
             time = new LineTime(newSettings.utc());
         }
@@ -69,6 +82,17 @@ public final class ServerLog {
         }
         file.reopen();
         return true;
+    }
+
+    /** Waits briefly for the lines that are still queued for syslog; to be called before the process ends. */
+    public void flush() {
+        Syslog queued;
+        synchronized (this) {
+            queued = syslog;
+        }
+        if (queued != null) {
+            queued.flush();
+        }
     }
 
     public boolean isEnabled(Level level) {
@@ -103,6 +127,10 @@ public final class ServerLog {
 
     /** Writes one line whatever the settings say of its level. */
     public synchronized void write(Level level, String text) {
+        if (syslog != null) {
+            syslog.write(level, clock.instant(), text);
+            return;
+        }
         StringBuilder line = new StringBuilder(64 + text.length()).append(prefix);
         if (settings.timestamps()) {
             time.append(line, clock.instant());

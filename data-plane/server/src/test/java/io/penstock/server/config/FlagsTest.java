@@ -117,8 +117,10 @@ class FlagsTest {
     }
 
     @Test
-    void saysWhatThisVersionDoesNotHave() {
-        assertThatThrownBy(() -> options("-s")).hasMessageContaining("use --log FILE");
+    void readsTheSyslogFlags() throws Exception {
+        assertThat(options("-s").logging().syslog()).hasToString("/dev/log");
+        assertThat(options("-s", "-r", "tcp://h").logging().syslog()).hasToString("tcp://h:514");
+        assertThatThrownBy(() -> options("-r", "h")).hasMessageContaining("udp://HOST:PORT");
     }
 
     @Test

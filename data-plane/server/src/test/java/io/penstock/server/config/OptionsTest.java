@@ -18,6 +18,7 @@ import io.penstock.broker.sharing.MappingConfig;
 import io.penstock.broker.sharing.ShareKind;
 import io.penstock.server.config.syntax.ConfigException;
 import io.penstock.server.config.syntax.ConfigProblem;
+import io.penstock.server.log.SyslogAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -237,8 +238,6 @@ class OptionsTest {
                 .hasMessageContaining("not available in this version");
         assertThatThrownBy(() -> load("mqtt { port: 1883 }")).hasMessageContaining("MQTT");
         assertThatThrownBy(() -> load("gateway { name: g }")).hasMessageContaining("gateways");
-        assertThatThrownBy(() -> load("authorization { auth_callout { issuer: x } }"))
-                .hasMessageContaining("not available in this version");
     }
 
     @Test
@@ -347,5 +346,26 @@ class OptionsTest {
         Files.writeString(directory.resolve("b.conf"), "include a.conf\n");
 
         assertThatThrownBy(() -> load("include a.conf\n")).hasMessageContaining("includes itself");
+    }
+
+    @Test
+    void readsWhereTheLogGoes() throws Exception {
+        assertThat(load("syslog: true").options().logging().syslog()).isEqualTo(SyslogAddress.LOCAL);
+        assertThat(load("syslog: true, remote_syslog: \"udp://h:1\"")
+                        .options()
+                        .logging()
+                        .syslog())
+                .hasToString("udp://h:1");
+        assertThatThrownBy(() -> load("remote_syslog: h")).hasMessageContaining("udp://HOST:PORT");
+    }
+
+    @Test
+    void refusesAnAuthCalloutThatCannotWork() {
+        assertThatThrownBy(() -> load("authorization { auth_callout { issuer: x } }"))
+                .hasMessageContaining("valid public account nkey, got \"x\"")
+                .hasMessageContaining("require authorized users");
+        assertThatThrownBy(() -> load("authorization { auth_callout { users: [a], xkey: S" + "X".repeat(57) + " } }"))
+                .hasMessageContaining("valid public xkey, got a seed")
+                .hasMessageContaining("require an issuer");
     }
 }

@@ -1,0 +1,55 @@
+package io.penstock.broker.auth;
+
+import io.penstock.broker.AuthResult;
+import io.penstock.broker.Identity;
+import io.penstock.broker.callout.Callouts;
+import io.penstock.broker.permission.Permissions;
+import io.penstock.broker.permission.SubjectPermission;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** The identities and permissions of users that have to do with a callout, in both modes. Pure. */
+final class CalloutUsers {
+    private static final List<String> REQUESTS = List.of(Callouts.SUBJECT);
+    private static final List<String> REQUESTS_AND_ANSWERS = List.of(Callouts.SUBJECT, Callouts.INBOX_PREFIX + ">");
+
+    private CalloutUsers() {}
+
+    /** A user of the service's account that bypassed the callout: it may answer requests, but not make them. */
+    static AuthResult.Accepted bypassing(AuthResult.Accepted user) {
+        return new AuthResult.Accepted(
+                user.account(), user.identity(), deny(user.permissions(), REQUESTS, List.of()), user.limits());
+    }
+
+    /** A user that a callout admitted. In the service's own account it must not see the logins of others. */
+    static AuthResult.Accepted admitted(AuthResult.Accepted user, Identity.Grant grant, String claimedName) {
+        Identity signed = user.identity();
+        String name = grant.user().registered().name();
+        Identity identity = new Identity(
+                name.isEmpty() ? claimedName : name,
+                null,
+                null,
+                user.account().name(),
+                name.isEmpty() ? null : name,
+                signed.tags(),
+                signed.expires(),
+                signed.expiryError(),
+                signed.management(),
+                false,
+                grant);
+        Permissions permissions = user.account().name().equals(grant.account())
+                ? deny(user.permissions(), REQUESTS_AND_ANSWERS, REQUESTS_AND_ANSWERS)
+                : user.permissions();
+        return new AuthResult.Accepted(user.account(), identity, permissions, user.limits());
+    }
+
+    private static Permissions deny(Permissions own, List<String> publish, List<String> subscribe) {
+        return new Permissions(deny(own.publish(), publish), deny(own.subscribe(), subscribe), own.responses());
+    }
+
+    private static SubjectPermission deny(SubjectPermission own, List<String> more) {
+        return new SubjectPermission(
+                own.allow(),
+                Stream.concat(own.deny().stream(), more.stream()).distinct().toList());
+    }
+}

@@ -1,0 +1,41 @@
+package io.penstock.broker.testing;
+
+import io.penstock.testkit.Programs;
+import io.penstock.testkit.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+
+/** The two servers that a wire test runs against. */
+public enum TestingSide {
+    REFERENCE,
+    OURS;
+
+    public ServerProcess start(Path folder, String configuration) {
+        return ServerProcess.start(this == OURS ? Programs.broker() : Programs.reference(), folder, configuration);
+    }
+
+    /** Replaces a part of a server's configuration and waits until it is reloaded. */
+    public static void reload(ServerProcess server, String before, String after)
+            throws IOException, InterruptedException {
+        String text = Files.readString(server.configuration());
+        Files.writeString(server.configuration(), text.replace(before, after));
+        await(() -> server.logText().contains("Server is ready"));
+        int logged = server.logText().length();
+        new ProcessBuilder("kill", "-HUP", Long.toString(server.pid())).start().waitFor();
+        await(() -> server.logText().substring(logged).contains("Reloaded server configuration"));
+    }
+
+    public static void await(BooleanSupplier condition) {
+        long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() > deadline) {
+                throw new AssertionError("the condition was not met within a minute");
+            }
+            LockSupport.parkNanos(5_000_000);
+        }
+    }
+}
