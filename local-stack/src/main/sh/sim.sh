@@ -1,5 +1,5 @@
 # Sourced by ./penstock: simulations of streams, consumers, metadata and elections by seeds.
-SIMULATIONS="stream replicated sourcing cluster metadata elections"
+SIMULATIONS="stream replicated deadletters sourcing cluster metadata elections"
 
 sim_help() {
   cat <<'EOF'
@@ -11,6 +11,7 @@ Tells how far it is, each seed that fails at once, and all of them in the end; p
   stream      one node: random operations, crashes with and without lost entries
   replicated  three nodes: crashes at any write, cuts, leader changes, moves between groups
   sourcing    the same faults against mirrors, sources, counters and schedules
+  deadletters three nodes: dead letters, redrives and keyed delivery under the same faults
   cluster     four nodes with metadata: lost disks, members that come and go
   metadata    the metadata's log and snapshots on three nodes
   elections   three or five voters: kills, pauses and cut links; no two leases at once, a leader soon after
@@ -22,6 +23,7 @@ sim_test() {
     stream) echo SimulationTest ;;
     replicated) echo ReplicatedSimulationTest ;;
     sourcing) echo SourcingSimulationTest ;;
+    deadletters) echo DeadLetterSimulationTest ;;
     cluster) echo ClusterSimulationTest ;;
     metadata) echo MetaSimulationTest ;;
     elections) echo ElectionSimulationTest ;;

@@ -31,7 +31,11 @@ public final class DeferredCleanup {
      * deletion of a consumer. On a large stream the removal is spread over several records, if all replicas know how.
      */
     public static void propose(GroupContext group, StreamMachine stream, RecordType type, byte[] body, Waiter waiter) {
-        boolean removes = type == RecordType.STREAM_UPDATE || stream.config().retention() == RetentionPolicy.INTEREST;
+        RetentionPolicy retention = stream.config().retention();
+        boolean removes = type == RecordType.STREAM_UPDATE
+                || retention == RetentionPolicy.INTEREST
+                || (retention == RetentionPolicy.WORKQUEUE
+                        && stream.consumerTable().anyFlowControlled());
         if (removes && stream.worthDeferring() && group.replicasUpToDate()) {
             byte[] wrapped = new ByteWriter(body.length + 1)
                     .u8(type.code())
