@@ -7,24 +7,26 @@ const CHANGES = ['stream-shares', 'stream-offers', 'streams', 'stream', 'kv', 'k
 const MERGE_PATCH = { 'Content-Type': 'application/merge-patch+json' };
 
 /** Makes a mirror an ordinary stream or bucket. A bucket has no subjects to choose. */
-export function usePromote(mirror: Stream | KvBucket) {
+export async function promote(mirror: Stream | KvBucket, subjects: string[], dry: boolean): Promise<unknown> {
   const account = mirror.account_id;
-  const header = { 'If-Match': mirror.etag };
-  return useWrite({
-    changes: CHANGES,
-    send: async (subjects: string[]) => {
-      if ('history' in mirror) {
-        const params = { path: { account, bucket: mirror.name }, header };
-        await api.PATCH('/v1/accounts/{account}/kv/{bucket}', { params, body: { mirror: null }, headers: MERGE_PATCH });
-      } else {
-        await api.PATCH('/v1/accounts/{account}/streams/{stream}', {
-          params: { path: { account, stream: mirror.name }, header },
-          body: { mirror: null, ...(subjects.length ? { subjects } : {}) },
-          headers: MERGE_PATCH,
-        });
-      }
-    },
-  });
+  const more = { header: { 'If-Match': mirror.etag }, query: dry ? { dry_run: true } : {} };
+  if ('history' in mirror) {
+    const params = { path: { account, bucket: mirror.name }, ...more };
+    return body(
+      await api.PATCH('/v1/accounts/{account}/kv/{bucket}', { params, body: { mirror: null }, headers: MERGE_PATCH }),
+    );
+  }
+  return body(
+    await api.PATCH('/v1/accounts/{account}/streams/{stream}', {
+      params: { path: { account, stream: mirror.name }, ...more },
+      body: { mirror: null, ...(subjects.length ? { subjects } : {}) },
+      headers: MERGE_PATCH,
+    }),
+  );
+}
+
+export function usePromote(mirror: Stream | KvBucket) {
+  return useWrite({ changes: CHANGES, send: (subjects: string[]) => promote(mirror, subjects, false) });
 }
 
 /** Of one stream, or of the whole account. */

@@ -3,6 +3,7 @@ import { api, body } from './client';
 import { filledPage } from './filled-page';
 import type { KvBucket } from './types';
 import { useLiveInterval } from './queries';
+import { keySubject } from '../lib/kv';
 
 export const ALL = { 'page[size]': 500 } as const;
 
@@ -110,7 +111,7 @@ export function useKvHistory(account: string, bucket: KvBucket, key: string) {
   return useList(['kv-history', account, bucket.name, key], async () =>
     body(
       await api.GET('/v1/accounts/{account}/streams/{stream}/messages', {
-        params: { path: { account, stream: bucket.stream_name }, query: { subject: `$KV.${bucket.name}.${key}`, last: 64, 'page[size]': 64 } },
+        params: { path: { account, stream: bucket.stream_name }, query: { subject: keySubject(bucket, key), last: 64, 'page[size]': 64 } },
       }),
     ).data,
   );

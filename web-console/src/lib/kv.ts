@@ -31,3 +31,8 @@ export function lineEnd(text: string): '\n' | '\r\n' | 'mixed' {
   if (!text.includes('\r')) return '\n';
   return /[\r\n]/.test(text.replaceAll('\r\n', '')) ? 'mixed' : '\r\n';
 }
+
+/** The filter for the messages of a key. A mirror may keep them under the name of its origin. */
+export function keySubject(bucket: { name: string; mirror?: object | null }, key: string): string {
+  return `$KV.${bucket.mirror ? '*' : bucket.name}.${key}`;
+}

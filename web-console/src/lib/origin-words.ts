@@ -1,4 +1,4 @@
-import type { SourceStatus, StreamStatus } from '../api/types';
+import type { SourceStatus, StreamSource, StreamStatus } from '../api/types';
 import { elapsedShort, parseDuration } from './duration';
 import { big, plural } from './format';
 import type { Finding } from './stream-words';
@@ -23,8 +23,17 @@ export function originsOf(status: StreamStatus | null | undefined): SourceStatus
 /** "1,204 messages, 4 min". Without contact the broker cannot know how many messages the origin has. */
 export function lagWords({ state, lag, lag_time }: SourceStatus): string {
   const time = parseDuration(lag_time) ? elapsedShort(lag_time) : null;
-  if (lag === '0' && (state === 'stalled' || state === 'connecting')) return time ?? 'unknown';
+  if (lag === '0' && (state === 'stalled' || state === 'connecting')) return time ? `unknown for ${time}` : 'unknown';
   return lag === '0' ? 'nothing' : [plural(big(lag), 'message'), time].filter(Boolean).join(', ');
+}
+
+/** The subjects that are taken from an origin; none stands for all. A status has no transforms, so they come from the settings. */
+export function filtersFrom(origin: SourceStatus, configured: readonly StreamSource[]): string[] {
+  if (origin.filter_subject) return [origin.filter_subject];
+  const same = configured.filter(
+    ({ name, external }) => name === origin.name && external?.api === origin.external?.api,
+  );
+  return same.flatMap((source) => source.subject_transforms ?? []).map(({ src }) => src);
 }
 
 const STALLS: Record<string, string> = {
@@ -34,8 +43,10 @@ const STALLS: Record<string, string> = {
   origin_recreated: 'The origin was deleted and made again. Promote this mirror to keep it, and make a new one.',
   flow_control_unanswered: 'The origin does not get the answers to its flow control. Check the import of $JS.FC.>.',
   stream_full: 'This stream is full and refuses new messages. Raise its limits.',
-  account_limit: 'The account’s storage is used up. Raise its limit or free some.',
+  account_limit: 'The account’s storage or memory is used up. Raise its limit or free some.',
   storage_full: 'The service has no room. Copying goes on once it has.',
+  sealed: 'This stream is sealed and takes nothing more.',
+  suspended: 'This stream is deleted. Copying goes on when it is restored.',
   message_refused: 'This stream refuses the next message. Check its largest message size.',
 };
 

@@ -3,6 +3,7 @@ import { asApiError } from '../../api/error';
 import { useKvHistory } from '../../api/resources';
 import type { KvBucket, Message } from '../../api/types';
 import { count, exactTime, fromNow } from '../../lib/format';
+import { keySubject } from '../../lib/kv';
 import { preview } from '../../lib/payload';
 import { usePrefs } from '../../lib/prefs';
 import { useNow } from '../../lib/use-now';
@@ -25,7 +26,7 @@ export function EntryHistory({ account, bucket, entryKey }: { account: string; b
   const query = useKvHistory(account, bucket, entryKey);
   const { zone } = usePrefs();
   const now = useNow(5_000);
-  const search = { subject: `$KV.${bucket.name}.${entryKey}` };
+  const search = { subject: keySubject(bucket, entryKey) };
   const rows = query.data ?? [];
   return (
     <section className="stack" style={{ gap: 4 }} aria-label={`History of ${entryKey}`}>

@@ -31,7 +31,9 @@ function Refused({ error, known }: { error: React.ReactNode; known: string | und
 }
 
 const KIND_HELP = {
-  mirror: 'A read-only copy with the same sequences and times. It can be promoted later.',
+  stream: 'A read-only copy with the same sequences and times. It can be promoted later.',
+  bucket:
+    'A read-only copy. Its keys keep the origin’s name, so it can be promoted only with that name or a transform.',
   own: 'Sources add what others store, under new sequences.',
 };
 
@@ -54,7 +56,7 @@ export function OriginFields({ of, value: { mirror, sources }, errors, editing, 
             { value: 'own', label: 'From clients and sources' },
             { value: 'mirror', label: `As a mirror of one ${of}` },
           ]}
-          help={KIND_HELP[mirror ? 'mirror' : 'own']}
+          help={KIND_HELP[mirror ? of : 'own']}
         />
       )}
       {mirror ? (

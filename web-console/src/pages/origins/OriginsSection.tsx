@@ -5,11 +5,11 @@ import { useStreamOffers } from '../../api/mirrors';
 import type { KvBucket, SourceStatus, Stream } from '../../api/types';
 import { useDenied } from '../../frame/permissions';
 import { count } from '../../lib/format';
-import { lagWords, originFinding, originsOf, stallWords } from '../../lib/origin-words';
+import { filtersFrom, lagWords, originFinding, originsOf, stallWords } from '../../lib/origin-words';
 import { Button } from '../../ui/Button';
 import { Section } from '../../ui/Page';
 import { StateMark } from '../../ui/StateMark';
-import { SubjectChip } from '../../ui/SubjectChip';
+import { SubjectList } from '../../ui/SubjectChip';
 import { PromoteDialog } from './PromoteDialog';
 
 const FIRST_SHOWN = 10;
@@ -36,7 +36,7 @@ export function OriginsSection({ of }: { of: Stream | KvBucket }) {
         <Table aria-label={`Origins of ${of.name}`}>
           <Table.Thead>
             <Table.Tr>
-              <Table.Th>Origin</Table.Th>
+              <Table.Th miw={120}>Origin</Table.Th>
               <Table.Th className="from-desk">Takes</Table.Th>
               <Table.Th>State</Table.Th>
               <Table.Th className="num from-desk">Behind</Table.Th>
@@ -45,7 +45,12 @@ export function OriginsSection({ of }: { of: Stream | KvBucket }) {
           </Table.Thead>
           <Table.Tbody>
             {(all ? origins : origins.slice(0, FIRST_SHOWN)).map((origin, i) => (
-              <OriginRow key={i} account={of.account_id} origin={origin} />
+              <OriginRow
+                key={i}
+                account={of.account_id}
+                origin={origin}
+                filters={filtersFrom(origin, of.mirror ? [of.mirror] : (of.sources ?? []))}
+              />
             ))}
           </Table.Tbody>
         </Table>
@@ -62,7 +67,7 @@ export function OriginsSection({ of }: { of: Stream | KvBucket }) {
   );
 }
 
-function OriginRow({ account, origin }: { account: string; origin: SourceStatus }) {
+function OriginRow({ account, origin, filters }: { account: string; origin: SourceStatus; filters: string[] }) {
   const { state, word } = originFinding(origin);
   const why = stallWords(origin);
   return (
@@ -80,7 +85,7 @@ function OriginRow({ account, origin }: { account: string; origin: SourceStatus 
         )}
       </Table.Td>
       <Table.Td className="from-desk">
-        {origin.filter_subject ? <SubjectChip subject={origin.filter_subject} short /> : null}
+        {filters.length ? <SubjectList subjects={filters} most={2} /> : <span className="ink3">everything</span>}
       </Table.Td>
       <Table.Td>
         <div className="two-lines">

@@ -1,15 +1,18 @@
 import { useState } from 'react';
-import { usePromote } from '../../api/mirrors';
+import { promote, usePromote } from '../../api/mirrors';
 import type { KvBucket, Stream } from '../../api/types';
+import { useDryRun } from '../../api/use-dry-run';
 import { lagWords } from '../../lib/origin-words';
 import { DangerDialog } from '../../ui/DangerDialog';
 import { noteDone } from '../../ui/done-notes';
 import { Field } from '../../ui/Field';
+import { Note } from '../../ui/states';
 import { SubjectInput } from '../streams/SubjectInput';
 
 export function PromoteDialog({ mirror, onClose }: { mirror: Stream | KvBucket; onClose: () => void }) {
   const [subjects, setSubjects] = useState<string[]>([]);
-  const promote = usePromote(mirror);
+  const promotion = usePromote(mirror);
+  const dryRun = useDryRun(['promote', mirror.name, subjects], 'yes', () => promote(mirror, subjects, true));
   const origin = mirror.status?.mirror;
   return (
     <DangerDialog
@@ -22,7 +25,7 @@ export function PromoteDialog({ mirror, onClose }: { mirror: Stream | KvBucket; 
       ]}
       consequence="It stops copying, keeps what it has and takes writes. What it has not copied by then is never copied. It cannot become a mirror again."
       onConfirm={async () => {
-        await promote.mutateAsync(subjects);
+        await promotion.mutateAsync(subjects);
         noteDone(`Mirror ${mirror.name} promoted.`);
       }}
     >
@@ -37,6 +40,11 @@ export function PromoteDialog({ mirror, onClose }: { mirror: Stream | KvBucket; 
           )}
         </Field>
       )}
+      {dryRun.state === 'refused' ? (
+        <Note tone="fault" role="status" title="This would be refused.">
+          {dryRun.error.message}
+        </Note>
+      ) : null}
     </DangerDialog>
   );
 }

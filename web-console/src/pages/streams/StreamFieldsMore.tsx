@@ -61,7 +61,7 @@ export function StorageAndBehaviour({ form, editing }: Props) {
         <div>
           {check('allowDirect', 'Allow direct get', 'Clients read single messages without a consumer; this console does too.')}
           {check('allowRollup', 'Allow roll-up headers', 'A publisher may replace all earlier messages of a subject by one.')}
-          {values.mirror ? check('mirrorDirect', 'Answer direct gets of the origin', 'Once it has caught up, the mirror shares the reads of its origin.') : null}
+          {values.mirror ? check('mirrorDirect', 'Answer direct gets of the origin', 'While the origin itself does not answer them.') : null}
           {check('allowSchedules', 'Allow schedules', 'The stream publishes messages at a time, at an interval or by a cron pattern. Allows roll-up headers too, and cannot be forbidden again.', editing?.allowSchedules ? 'Allowed, which cannot be taken back.' : undefined)}
           {check('allowCounter', 'Keep counters', 'A message adds the number in its Nats-Incr header to the total of its subject.', editing ? stays : undefined)}
           <More title="Acknowledgement, batches" open={values.noAck || values.allowAtomic || values.allowBatched}>
