@@ -238,8 +238,9 @@ final class SourceLink {
     Progress progress() {
         listen();
         Stall stall = writer.stall() != null ? writer.stall() : originStall;
-        if (stall == null && life.is(State.WAITING) && writer.idle() && budget.refusal() instanceof ApiError noMemory) {
-            stall = new Stall(Stall.Reason.ACCOUNT_LIMIT, noMemory);
+        if (stall == null && life.is(State.WAITING) && writer.idle()) {
+            ApiError noMemory = budget.refusal();
+            stall = noMemory == null ? null : new Stall(Stall.Reason.ACCOUNT_LIMIT, noMemory);
         }
         return new Progress(
                 connected(), lag(), completeAt, heardAt == Long.MIN_VALUE ? -1 : loop.steady() - heardAt, stall);

@@ -62,7 +62,7 @@ public final class SourcePositions {
     }
 
     private static long bytes(SourcePosition position) {
-        return POSITION_BYTES + position.key().length();
+        return (long) POSITION_BYTES + position.key().length();
     }
 
     /** A copy, in the order of the keys. */
