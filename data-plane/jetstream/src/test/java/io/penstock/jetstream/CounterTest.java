@@ -5,9 +5,11 @@ import static io.penstock.jetstream.Stored.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.jetstream.state.counter.Counter;
 import io.penstock.storage.StoredMessage;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -149,5 +151,31 @@ class CounterTest {
                     .startsWith("counter stream can");
         }
         assertThat(error(update("C", "'subjects':['c.*']"))).isEqualTo(10052);
+    }
+
+    @Test
+    void dropsAClientsOwnListOfSources() {
+        node.publish("c.a", "", "Nats-Incr", "1", "Nats-Counter-Sources", "broken");
+        assertThat(Stored.header(Stored.messages(node.stream("C")).getFirst(), "Nats-Counter-Sources"))
+                .isNull();
+    }
+
+    @Test
+    void holdsTheHeadersThatAnIncrementTakesOverAgainstTheAccountsLimit() {
+        for (int i = 0; i < 100; i++) {
+            add("c." + "x".repeat(100) + i, "1");
+        }
+        create(
+                "SUM",
+                "'subjects':['sum'],'allow_msg_counter':true,'max_msgs_per_subject':1000,'sources':[{'name':'C','subject_transforms':[{'src':'c.*','dest':'sum'}]}]");
+        assertThat(add("sum", "0").get("val").asText()).isEqualTo("100");
+        long limit = node.api("INFO", "").get("storage").asLong() + 100_000;
+        node.hosts.enable("A", node.client, new JetStreamLimits(-1, limit, -1, -1, -1, -1, -1, false, Map.of()));
+        node.loop.runAll();
+        for (int i = 0; i < 200; i++) {
+            node.send("sum", null, "", "Nats-Incr", "1");
+        }
+        node.loop.runAll();
+        assertThat(node.api("INFO", "").get("storage").asLong()).isBetween(limit - 50_000, limit);
     }
 }

@@ -88,6 +88,14 @@ final class TestingFaults {
         for (String name : nodes.cluster.nodes()) {
             if (!nodes.cluster.up(name) && !nodes.nodes.containsKey(name)) {
                 nodes.restart(name);
+                // A new process does not draw the names of the one before again.
+                nodes.nodes
+                        .get(name)
+                        .hosts
+                        .all()
+                        .forEach(host -> host.context()
+                                .random()
+                                .setSeed(nodes.cluster.now() + host.context().index()));
             }
         }
         if (cutOff != null) {

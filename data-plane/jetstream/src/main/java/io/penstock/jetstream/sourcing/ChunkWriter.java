@@ -3,6 +3,7 @@ package io.penstock.jetstream.sourcing;
 import io.penstock.jetstream.group.Waiter;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.SourcedRecord;
+import io.penstock.jetstream.state.counter.Counter;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.jetstream.JsError;
@@ -15,6 +16,9 @@ import java.util.ArrayDeque;
 final class ChunkWriter {
     private static final int MAX_RECORDS_IN_FLIGHT = 8;
     private static final int WHOLE_CHUNKS = Integer.MAX_VALUE;
+
+    /** Each message for a counter may grow by a whole block of headers. */
+    private static final int MAX_COUNTER_MESSAGES = 32;
 
     /** Ticks between two attempts: for a limit that is checked before the log, and for a full stream that saw no removal. */
     private static final int LIMIT_TICKS = 1;
@@ -90,13 +94,18 @@ final class ChunkWriter {
             if (chunk == null) {
                 return;
             }
-            if (chunk.count() > allowance) {
-                Chunk head = chunk.head(allowance, Long.MAX_VALUE);
+            int fitting = counts() ? Math.min(allowance, MAX_COUNTER_MESSAGES) : allowance;
+            if (chunk.count() > fitting) {
+                Chunk head = chunk.head(fitting, Long.MAX_VALUE);
                 unsent.addFirst(chunk.behind(head));
                 chunk = head;
             }
             send(chunk);
         }
+    }
+
+    private boolean counts() {
+        return stream.machine().config().allowMsgCounter();
     }
 
     private void send(Chunk chunk) {
@@ -111,19 +120,20 @@ final class ChunkWriter {
                 chunk.to());
         sent.add(chunk);
         inFlight++;
-        window.take(record.length);
-        stream.write(record, chunk.cost(source), new Waiter() {
+        int cost = chunk.cost(source) + (counts() ? chunk.count() * Counter.MAX_GROWTH_BYTES : 0);
+        window.take(cost);
+        stream.write(record, cost, new Waiter() {
             @Override
             public void applied(ApplyResult result) {
                 settle(chunk, result);
-                settled(record.length);
+                settled(cost);
             }
 
             @Override
             public void unknown(Throwable cause) {
                 broken = true;
                 lost = true;
-                settled(record.length);
+                settled(cost);
             }
         });
     }

@@ -15,7 +15,7 @@ import java.util.HashMap;
 import java.util.Map;
 
 /** Turns an increment into the message that a counter stream stores, which has the new total. */
-final class CounterUpdates {
+public final class CounterUpdates {
     private final StreamMessages stream;
 
     /** The counters that earlier messages of an atomic batch changed; null outside a batch. */
@@ -24,6 +24,13 @@ final class CounterUpdates {
     CounterUpdates(StreamMessages stream, boolean batch) {
         this.stream = stream;
         this.staged = batch ? new HashMap<>() : null;
+    }
+
+    /** What the last message counts for of the counter that a publish on this subject would change; 0 when there is none. */
+    public static long lastSize(StreamMachine stream, String subject) {
+        String stored =
+                stream.intake().transformed(subject, stream.store().state().lastSequence() + 1);
+        return stream.store().storedSize(stream.messages().lastOn(stored));
     }
 
     /** Why a client's increment is refused by itself; null when it is not. */
@@ -69,7 +76,9 @@ final class CounterUpdates {
             return e.error();
         }
         message.of(
-                counter.sources() == null ? block : HeaderEdits.set(block, Counter.SOURCES, counter.sources()),
+                counter.sources() == null
+                        ? HeaderEdits.without(block, Counter.SOURCES)
+                        : HeaderEdits.set(block, Counter.SOURCES, counter.sources()),
                 counter.payload());
         result.total = counter.total().toString();
         if (staged != null) {

@@ -216,7 +216,7 @@ final class MessageIntake {
         return new BatchResult(results.getLast().sequence, results, null);
     }
 
-    private String transformed(String subject, long sequence) {
+    String transformed(String subject, long sequence) {
         if (stream.transform() == null) {
             return subject;
         }

@@ -3,9 +3,11 @@ package io.penstock.jetstream.stream;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.BatchRecord;
+import io.penstock.jetstream.state.CounterUpdates;
 import io.penstock.jetstream.state.PublishResult;
 import io.penstock.jetstream.state.RecordType;
 import io.penstock.jetstream.state.StreamMachine;
+import io.penstock.jetstream.state.counter.Counter;
 import io.penstock.jetstream.state.header.BatchPart;
 import io.penstock.jetstream.state.header.LegacyHeaders;
 import io.penstock.protocol.binary.ByteWriter;
@@ -42,6 +44,7 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim {
     private boolean met;
 
     private boolean early;
+    private int growth;
     private StreamQuota.Verdict verdict = StreamQuota.Verdict.OPEN;
 
     private PublishCommand(
@@ -174,7 +177,15 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim {
     /** What the message counts for while it waits, at least what it will count for once stored. */
     @Override
     public int cost() {
-        return record.length + StreamWriter.STORING_OVERHEAD;
+        return record.length + growth + StreamWriter.STORING_OVERHEAD;
+    }
+
+    /** An increment takes over headers of its counter's last message, so it counts for that message too. Once is enough. */
+    void countLastMessage() {
+        if (growth == 0) {
+            growth = (int) Math.min(Counter.MAX_GROWTH_BYTES, CounterUpdates.lastSize(stream.machine(), subject));
+            stream.ingest().grow(growth);
+        }
     }
 
     long arrival() {

@@ -69,6 +69,9 @@ final class PublishPipeline {
             command.drop();
             return;
         }
+        if (writer.machine().config().allowMsgCounter() && command.verdict() == StreamQuota.Verdict.OPEN) {
+            command.countLastMessage();
+        }
         if (!quota.passes(command)) {
             return;
         }

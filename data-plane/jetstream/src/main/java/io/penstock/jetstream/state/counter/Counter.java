@@ -25,6 +25,9 @@ public record Counter(BigInteger total, String sources) {
     /** The most digits of an increment or a total. Reading a number takes time by the square of its length. */
     public static final int MAX_DIGITS = 1_000;
 
+    /** The most that a stored message is larger than its increment: a block of headers and a total. */
+    public static final int MAX_GROWTH_BYTES = (64 << 10) + 2 * MAX_DIGITS;
+
     public static final Counter ZERO = new Counter(BigInteger.ZERO, null);
 
     private static final BigInteger LIMIT = BigInteger.TEN.pow(MAX_DIGITS);

@@ -58,6 +58,16 @@ public final class HeaderEdits {
         return out.raw(block, to, block.length - to).toBytes();
     }
 
+    /** The block without the lines of a header. */
+    public static byte[] without(byte[] block, String name) {
+        if (Headers.find(block, 0, block.length, name) < 0) {
+            return block;
+        }
+        ByteWriter out = new ByteWriter(block.length);
+        copyWithout(out, block, 0, block.length, List.of(name + ":"));
+        return endLine(out).toBytes();
+    }
+
     public static ByteWriter line(ByteWriter out, String name, String value) {
         return endLine(text(text(out, name).u8(':').u8(' '), value));
     }

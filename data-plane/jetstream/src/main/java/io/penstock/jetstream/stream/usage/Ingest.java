@@ -51,6 +51,11 @@ public final class Ingest {
         add(1, size);
     }
 
+    /** A message that waits turns out to count for more. */
+    public void grow(int size) {
+        add(0, size);
+    }
+
     /** Pauses the publisher of this message if the stream or the account has enough to do. */
     public void slowDown(InboundMessage message) {
         PublishWindow full = window.isFull() ? window : account.shared().window();
