@@ -50,9 +50,12 @@ final class AccountClient implements InternalClient {
             handler.onMessage(message);
             return 1;
         };
-        // Streams take in what the account imports; JetStream's own requests and their replies stay in the account.
+        // Streams, mirrors and sources take in what the account imports; JetStream's own requests and their replies
+        // stay in the account.
         boolean listed = origin.kind() == ConnectionKind.JETSTREAM
-                && !pattern.startsWith(JETSTREAM_PREFIX)
+                && (!pattern.startsWith(JETSTREAM_PREFIX)
+                        || pattern.startsWith("$JS.M.")
+                        || pattern.startsWith("$JS.S."))
                 && !pattern.startsWith(Management.INBOX_PREFIX);
         Subscription subscription = account.subscribe(
                 pattern, queue, target, listed ? SubscriptionTarget.Scope.IMPORTS : SubscriptionTarget.Scope.CLUSTER);

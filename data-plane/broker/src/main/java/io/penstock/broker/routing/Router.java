@@ -177,7 +177,7 @@ public final class Router {
             return 0;
         }
         lane.spend(HANDLER_WORK);
-        if (hop.subject() == null) {
+        if (hop.subject() == null || !message.shownSlice().isEmpty()) {
             return call(hop.sub(), target, message);
         }
         Envelope rewritten = begin();
