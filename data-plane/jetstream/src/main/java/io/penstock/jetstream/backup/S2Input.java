@@ -1,8 +1,8 @@
 package io.penstock.jetstream.backup;
 
+import io.penstock.protocol.binary.S2Block;
+import io.penstock.protocol.binary.S2Exception;
 import io.penstock.protocol.binary.S2Frames;
-import io.penstock.storage.compress.S2Block;
-import io.penstock.storage.compress.S2Exception;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.zip.CRC32C;

@@ -1,10 +1,10 @@
 package io.penstock.storage.segment;
 
+import io.penstock.protocol.binary.S2Block;
+import io.penstock.protocol.binary.S2Exception;
 import io.penstock.storage.StorageListener;
 import io.penstock.storage.codec.Bytes;
 import io.penstock.storage.codec.LongList;
-import io.penstock.storage.compress.S2Block;
-import io.penstock.storage.compress.S2Exception;
 import io.penstock.storage.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,9 +1,9 @@
 package io.penstock.storage.segment;
 
+import io.penstock.protocol.binary.S2Block;
+import io.penstock.protocol.binary.S2Exception;
 import io.penstock.storage.codec.LongList;
-import io.penstock.storage.compress.S2Block;
 import io.penstock.storage.compress.S2Encoder;
-import io.penstock.storage.compress.S2Exception;
 import io.penstock.storage.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;

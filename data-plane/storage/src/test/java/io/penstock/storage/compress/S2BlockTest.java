@@ -3,6 +3,8 @@ package io.penstock.storage.compress;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.penstock.protocol.binary.S2Block;
+import io.penstock.protocol.binary.S2Exception;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Random;

@@ -1,4 +1,4 @@
-package io.penstock.storage.compress;
+package io.penstock.protocol.binary;
 
 import java.io.IOException;
 import java.io.Serial;

@@ -1,4 +1,4 @@
-package io.penstock.storage.compress;
+package io.penstock.protocol.binary;
 
 /**
  * Decodes one compressed block: Snappy's format, and S2's additions to it (a copy with offset 0 repeats the offset before
