@@ -45,7 +45,7 @@ public interface Account {
 
     void updateMappings(SubjectMappings mappings);
 
-    /** Connections bound now, the control plane's included. */
+    /** Connections bound now, the control plane's and leaf links included. */
     Collection<Connection> connections();
 
     /** The tenant's own connections: those that its limit counts. */
@@ -56,6 +56,12 @@ public interface Account {
 
     /** Connections to other nodes of the cluster, as far as they have told. */
     int remoteConnectionCount();
+
+    /** Leaf links of this node. */
+    int leafNodeCount();
+
+    /** The traffic of these links, which {@link #traffic} leaves out. */
+    TrafficStats leafTraffic();
 
     /** Leaf node connections to other nodes. */
     int remoteLeafNodeCount();

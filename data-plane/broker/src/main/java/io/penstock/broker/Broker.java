@@ -26,6 +26,8 @@ public interface Broker extends AutoCloseable {
     /** The other nodes of the cluster; nobody without {@link BrokerOptions#cluster()}. */
     ClusterView cluster();
 
+    LeafNodes leaves();
+
     /** Says where this node's peer link listens, for the others to know; before {@link #start}. */
     void announcePeerLink(String host, int port);
 

@@ -23,4 +23,5 @@ public record BrokerStats(
         int subscriptions,
         int accounts,
         int activeAccounts,
-        RouteTotals routes) {}
+        RouteTotals routes,
+        LeafNodes.Totals leaves) {}

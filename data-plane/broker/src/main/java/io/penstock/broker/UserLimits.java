@@ -1,5 +1,6 @@
 package io.penstock.broker;
 
+import io.penstock.broker.options.BrokerOptions;
 import io.penstock.claims.RateLimits;
 
 /**
@@ -15,5 +16,19 @@ public record UserLimits(long maxSubscriptions, long maxPayload, RateLimits rate
     /** Limits without rates. */
     public UserLimits(long maxSubscriptions, long maxPayload) {
         this(maxSubscriptions, maxPayload, RateLimits.NONE);
+    }
+
+    /** These limits, lowered to those of the account and the server. */
+    public UserLimits within(AccountLimits account, BrokerOptions server) {
+        long subscriptions = server.maxSubscriptions() == 0 ? -1 : server.maxSubscriptions();
+        return new UserLimits(
+                lowest(lowest(maxSubscriptions, account.maxSubscriptions()), subscriptions),
+                lowest(lowest(maxPayload, account.maxPayload()), server.maxPayload()),
+                rates);
+    }
+
+    /** The lower of two limits of which -1 means none. */
+    public static long lowest(long a, long b) {
+        return a < 0 || b < 0 ? Math.max(a, b) : Math.min(a, b);
     }
 }

@@ -21,6 +21,7 @@ class ArchitectureTest {
     private static final List<List<String>> LAYERS = List.of(
             List.of("node"),
             List.of("websocket", "cluster"),
+            List.of("leafnode"),
             List.of("client"),
             List.of("account"),
             List.of("trace"),

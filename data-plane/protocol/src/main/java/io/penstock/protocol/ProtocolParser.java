@@ -12,7 +12,7 @@ import java.util.Arrays;
  *   HPUB subject [reply] headers total [CR] LF payload CR LF
  * </pre>
  */
-public final class ProtocolParser {
+public final class ProtocolParser implements ParsedMessage {
     /** What the next byte is. */
     private enum State {
         /** The first byte of an operation. */
@@ -182,6 +182,7 @@ public final class ProtocolParser {
      * @param bytes the array that was passed with the message
      * @return the array to which the message's offsets refer until the next {@link #parse}
      */
+    @Override
     public byte[] keepMessage(byte[] bytes) {
         if (bytes == message) {
             return bytes;
@@ -199,10 +200,12 @@ public final class ProtocolParser {
         return Arrays.copyOfRange(bytes, start, start + payloadStart + totalLength + 2);
     }
 
+    @Override
     public int subjectOffset() {
         return tokenStart[0];
     }
 
+    @Override
     public int subjectLength() {
         return tokenEnd[0] - tokenStart[0];
     }
@@ -232,6 +235,7 @@ public final class ProtocolParser {
     }
 
     /** Header block and payload together. */
+    @Override
     public int contentLength() {
         return totalLength;
     }

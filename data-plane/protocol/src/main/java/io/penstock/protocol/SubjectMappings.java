@@ -128,4 +128,14 @@ public final class SubjectMappings {
         }
         return null;
     }
+
+    /** These mappings, followed by others. */
+    public SubjectMappings then(SubjectMappings later) {
+        if (later.isEmpty()) {
+            return this;
+        }
+        List<Mapping> all = new ArrayList<>(mappings);
+        all.addAll(later.mappings);
+        return new SubjectMappings(all);
+    }
 }

@@ -153,6 +153,7 @@ final class Node implements Source {
         } catch (AuthConfigException e) {
             throw new ExitException(1, Main.COMMAND + ": " + e.getMessage());
         }
+        broker.leaves().loadAccountsWith(access::account);
         access.services().onReload(this::reloadForSystemAccount);
         Pages pages = new Pages(this);
         pages.registerWith(access.services());
@@ -224,6 +225,11 @@ final class Node implements Source {
                     + (options.clusterName() == null ? "not set; any other is met" : options.clusterName()));
             log.info("Listening for route connections on "
                     + hostPort(options.broker().cluster().host(), cluster));
+        }
+        InetSocketAddress leaves = broker.leaves().address();
+        if (leaves != null) {
+            log.info("Listening for leafnode connections on "
+                    + hostPort(options.broker().leaves().listener().host(), leaves));
         }
         InetSocketAddress webSocket = broker.webSocketAddress();
         if (webSocket != null) {
@@ -329,6 +335,7 @@ final class Node implements Source {
             if (changes.auth()) {
                 access.reload(next.auth());
             }
+            broker.leaves().authenticateAgain();
         } catch (IllegalArgumentException | AuthConfigException e) {
             putBack(false);
             throw new ConfigException(null, e.getMessage());

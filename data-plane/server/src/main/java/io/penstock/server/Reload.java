@@ -2,6 +2,7 @@ package io.penstock.server;
 
 import io.penstock.broker.auth.AuthConfig;
 import io.penstock.broker.auth.OperatorConfig;
+import io.penstock.broker.leaf.LeafListener;
 import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.options.WebSocketOptions;
 import io.penstock.broker.route.ClusterOptions;
@@ -56,8 +57,16 @@ record Reload(List<String> changes, boolean auth) {
                     options -> options.metering() == null
                             ? "none"
                             : options.metering().account()),
+            new Fixed(
+                    "LeafNode.Listen",
+                    options -> leafAddress(options.broker().leaves().listener())),
+            new Fixed("JsAccDefaultDomain", options -> options.broker().leaves().defaultDomains()),
             new Fixed("FeatureFlags", ServerOptions::featureFlags),
             new Fixed("NoSystemAccount", options -> options.auth().systemAccountDisabled()));
+
+    private static String leafAddress(LeafListener listener) {
+        return listener == null ? "none" : listener.host() + ":" + listener.port();
+    }
 
     private static Object clustered(ServerOptions options, Function<ClusterOptions, Object> value) {
         ClusterOptions cluster = options.broker().cluster();
@@ -93,6 +102,9 @@ record Reload(List<String> changes, boolean auth) {
         limits(old.broker(), next.broker(), changes);
         cluster(old.broker().cluster(), next.broker().cluster(), changes);
         changed("cluster name", old.clusterName(), next.clusterName(), changes);
+        if (!old.broker().leaves().equals(next.broker().leaves())) {
+            changes.add("leafnodes");
+        }
         files(old, next, changes);
         jetStream(old.jetStream(), next.jetStream(), changes);
         if (!Objects.equals(old.metering(), next.metering())) {

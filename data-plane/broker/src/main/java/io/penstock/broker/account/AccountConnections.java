@@ -1,5 +1,6 @@
 package io.penstock.broker.account;
 
+import io.penstock.broker.AccountLimits;
 import io.penstock.broker.Connection;
 import io.penstock.broker.Management;
 import io.penstock.broker.metering.ConnectionTime;
@@ -10,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.ToIntFunction;
 
 /** The connections of one account, here and on other nodes, under the account's limit. Guarded by its monitor. */
 final class AccountConnections {
@@ -20,6 +22,9 @@ final class AccountConnections {
 
     /** The control plane's connections, which no limit of the account counts or closes. */
     private final Map<Long, BoundConnection> management = new LinkedHashMap<>();
+
+    /** Leaf links in order of binding, which have a limit of their own. */
+    private final Map<Long, BoundConnection> leaves = new LinkedHashMap<>();
 
     private final ConnectionTime connectionTime = new ConnectionTime();
 
@@ -58,10 +63,28 @@ final class AccountConnections {
         return true;
     }
 
+    /** Binds a leaf link; false when the cluster has {@code most}, unless that is negative. */
+    synchronized boolean admitLeaf(BoundConnection link, long most) {
+        if (most >= 0 && leaves.size() + remoteLeafNodes >= most) {
+            return false;
+        }
+        leaves.put(link.id(), link);
+        counted();
+        return true;
+    }
+
+    synchronized List<BoundConnection> leaves() {
+        return new ArrayList<>(leaves.values());
+    }
+
+    synchronized int leafCount() {
+        return leaves.size();
+    }
+
     /** Unbinds a connection; true when it was one of the tenant's. */
     synchronized boolean release(BoundConnection connection) {
         management.remove(connection.id());
-        if (connections.remove(connection.id()) == null) {
+        if (connections.remove(connection.id()) == null && leaves.remove(connection.id()) == null) {
             return false;
         }
         counted();
@@ -70,7 +93,7 @@ final class AccountConnections {
 
     private void counted() {
         connectionCount = connections.size();
-        connectionTime.set(connectionCount, System.nanoTime());
+        connectionTime.set(connectionCount + leaves.size(), System.nanoTime());
     }
 
     synchronized List<BoundConnection> all() {
@@ -80,7 +103,9 @@ final class AccountConnections {
     }
 
     synchronized List<BoundConnection> ofTenant() {
-        return new ArrayList<>(connections.values());
+        List<BoundConnection> all = new ArrayList<>(connections.values());
+        all.addAll(leaves.values());
+        return all;
     }
 
     synchronized int managementCount() {
@@ -115,18 +140,27 @@ final class AccountConnections {
                 elsewhere.values().stream().mapToInt(Elsewhere::leafNodes).sum();
     }
 
-    /** This node's newest connections above the limit. Nodes give way in the order of their names, the last first. */
-    synchronized List<BoundConnection> excess(long most) {
-        long excess = most < 0 ? 0 : connections.size() + remoteConnections - most;
+    /** This node's newest clients and leaf links above their limits. */
+    synchronized List<BoundConnection> excess(AccountLimits limits) {
+        List<BoundConnection> all = new ArrayList<>(
+                excess(connections, remoteConnections, Elsewhere::connections, limits.maxConnections()));
+        all.addAll(excess(leaves, remoteLeafNodes, Elsewhere::leafNodes, limits.maxLeafNodes()));
+        return all;
+    }
+
+    /** Nodes give way in the order of their names, the last first. */
+    private List<BoundConnection> excess(
+            Map<Long, BoundConnection> here, int remote, ToIntFunction<Elsewhere> count, long most) {
+        long excess = most < 0 ? 0 : here.size() + remote - most;
         for (Map.Entry<String, Elsewhere> other : elsewhere.entrySet()) {
             if (excess > 0 && other.getKey().compareTo(serverName) > 0) {
-                excess -= other.getValue().connections();
+                excess -= count.applyAsInt(other.getValue());
             }
         }
         if (excess <= 0) {
             return List.of();
         }
-        List<BoundConnection> bound = ofTenant();
+        List<BoundConnection> bound = new ArrayList<>(here.values());
         bound.sort(Comparator.comparingLong(Connection::id));
         return bound.subList((int) Math.max(0, bound.size() - excess), bound.size());
     }

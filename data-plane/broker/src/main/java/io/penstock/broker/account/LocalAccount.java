@@ -19,6 +19,7 @@ import io.penstock.broker.route.WireName;
 import io.penstock.broker.routing.AccountLane;
 import io.penstock.broker.routing.InterestAnnouncer;
 import io.penstock.broker.routing.InterestGraph;
+import io.penstock.broker.routing.LeafInterest;
 import io.penstock.broker.routing.Origin;
 import io.penstock.broker.routing.RoutingAccount;
 import io.penstock.broker.routing.SubscriptionEntry;
@@ -44,7 +45,7 @@ public final class LocalAccount implements RoutingAccount {
     private final AccountConnections connections;
     private final LongAdder slowConsumers = new LongAdder();
 
-    /** Orders admissions against restrictions, and changes of the JetStream limits. */
+    /** Orders admissions against restrictions, and changes of the JetStream limits and mappings. */
     private final Object lock = new Object();
 
     private volatile boolean gone;
@@ -53,7 +54,7 @@ public final class LocalAccount implements RoutingAccount {
     private volatile AccountLimits limits = AccountLimits.UNLIMITED;
     private volatile Restriction restriction = Restriction.NONE;
     private volatile JetStreamLimits jetStream;
-    private volatile SubjectMappings mappings = SubjectMappings.NONE;
+    private volatile SubjectMappings mappings;
 
     LocalAccount(AccountContext context, String name, InterestAnnouncer announcer) {
         this.context = context;
@@ -62,6 +63,7 @@ public final class LocalAccount implements RoutingAccount {
         this.routePrefix = (WireName.encode(name) + " ").getBytes(StandardCharsets.US_ASCII);
         this.memory = context.node().memory().open(name);
         this.graph = new InterestGraph(name, memory, context.routers().lanes().count(), announcer);
+        this.mappings = context.node().options().leaves().domainMappings(name);
         this.connections = new AccountConnections(context.node().identity().name());
     }
 
@@ -73,7 +75,10 @@ public final class LocalAccount implements RoutingAccount {
             return connections.admitManagement(connection);
         }
         synchronized (lock) {
-            return !restriction.stopsAll() && connections.admit(connection, limits.maxConnections());
+            return !restriction.stopsAll()
+                    && (connection.kind() == ConnectionKind.LEAF
+                            ? connections.admitLeaf(connection, limits.maxLeafNodes())
+                            : connections.admit(connection, limits.maxConnections()));
         }
     }
 
@@ -104,6 +109,15 @@ public final class LocalAccount implements RoutingAccount {
     }
 
     @Override
+    public int leafNodeCount() {
+        return connections.leafCount();
+    }
+
+    public List<BoundConnection> leafLinks() {
+        return connections.leaves();
+    }
+
+    @Override
     public int remoteLeafNodeCount() {
         return connections.remoteLeafNodes();
     }
@@ -115,7 +129,7 @@ public final class LocalAccount implements RoutingAccount {
     }
 
     private void closeExcess() {
-        for (Connection one : connections.excess(limits.maxConnections())) {
+        for (Connection one : connections.excess(limits)) {
             one.close(ClosedReason.MAX_ACCOUNT_CONNECTIONS_EXCEEDED, ErrorText.ACCOUNT_CONNECTIONS);
         }
     }
@@ -299,7 +313,32 @@ public final class LocalAccount implements RoutingAccount {
 
     @Override
     public void updateMappings(SubjectMappings changed) {
-        mappings = changed;
+        synchronized (lock) {
+            mappings = changed.then(context.node().options().leaves().domainMappings(name));
+            if (graph.hasHadLeaves()) {
+                graph.leafInterest().setMappings(mappings);
+            }
+        }
+    }
+
+    /** The interest that leaf links are told, with the sources of mappings. */
+    public LeafInterest leafInterest() {
+        synchronized (lock) {
+            if (!graph.hasHadLeaves()) {
+                graph.leafInterest().setMappings(mappings);
+            }
+            return graph.leafInterest();
+        }
+    }
+
+    @Override
+    public TrafficStats leafTraffic() {
+        TrafficStats sum = TrafficStats.NONE;
+        for (AccountLane lane : graph.laneStates()) {
+            sum = sum.plus(new TrafficStats(
+                    lane.leafInMessages, lane.leafInBytes, lane.leafOutMessages, lane.leafOutBytes, 0));
+        }
+        return sum;
     }
 
     @Override

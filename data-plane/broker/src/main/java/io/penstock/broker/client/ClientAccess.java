@@ -37,7 +37,7 @@ public final class ClientAccess {
         clientTls = client;
     }
 
-    Authenticator authenticator() {
+    public Authenticator authenticator() {
         return authenticator;
     }
 
@@ -51,9 +51,11 @@ public final class ClientAccess {
 
     /** A text for the client to sign, or null when none is needed. */
     public String newNonce() {
-        if (!authenticator.needsNonce()) {
-            return null;
-        }
+        return authenticator.needsNonce() ? randomText() : null;
+    }
+
+    /** A text that nobody can guess, fit for a nonce or a token of a subject. */
+    public String randomText() {
         byte[] random = new byte[NONCE_BYTES];
         nonces.nextBytes(random);
         return Base64.getUrlEncoder().withoutPadding().encodeToString(random);

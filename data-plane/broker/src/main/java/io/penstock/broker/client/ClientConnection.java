@@ -5,12 +5,9 @@ import io.penstock.broker.Account;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.ConnectRequest;
 import io.penstock.broker.ConnectionInfo;
-import io.penstock.broker.ConnectionKind;
-import io.penstock.broker.ConnectionType;
 import io.penstock.broker.Identity;
 import io.penstock.broker.Subscription;
 import io.penstock.broker.UserLimits;
-import io.penstock.broker.account.BoundConnection;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.broker.options.TraceOptions;
@@ -26,16 +23,14 @@ import io.penstock.broker.transport.Lane;
 import io.penstock.broker.transport.LoopLane;
 import io.penstock.broker.transport.Outbox;
 import io.penstock.broker.transport.Slice;
-import io.penstock.broker.transport.SocketConnection;
 import io.penstock.broker.transport.Transfer;
 import java.util.Collection;
 import java.util.List;
-import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One client, from accept to close. The protocol itself is in {@link ClientSession}. */
-public final class ClientConnection extends SocketConnection implements ClientEndpoint, BoundConnection {
+public final class ClientConnection extends AccountConnection implements ClientEndpoint {
     private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
 
     final ClientContext context;
@@ -57,21 +52,12 @@ public final class ClientConnection extends SocketConnection implements ClientEn
     private volatile String label;
     private volatile String forwardedFor;
 
-    private volatile ConnectionInfo info;
-    private Consumer<ClosedReason> farewell = reason -> {};
-
     private CookieCredentials cookies = CookieCredentials.NONE;
 
     public ClientConnection(ClientContext context, LoopLane lane, Channel channel, ConnectionInfo info) {
-        super(
-                context.routers().lanes(),
-                lane,
-                channel,
-                context.node().memory().unauthenticated(),
-                context.pingInterval(info.type()).toNanos(),
-                context.options().pingMax());
+        super(context, lane, channel, info);
         this.context = context;
-        this.info = info;
+
         this.label = ConnectionLabel.of(info);
         this.memory = new SubscriptionMemory(this);
         this.session = new ClientSession(this);
@@ -121,19 +107,15 @@ public final class ClientConnection extends SocketConnection implements ClientEn
         cookies = credentials;
     }
 
-    void setInfo(ConnectionInfo changed) {
-        info = changed;
+    @Override
+    public void setInfo(ConnectionInfo changed) {
+        super.setInfo(changed);
         label = ConnectionLabel.of(changed);
     }
 
-    /** Sets what writes the transport's own last frame; on the loop. */
-    public void setFarewell(Consumer<ClosedReason> writer) {
-        farewell = writer;
-    }
-
     @Override
-    public boolean isReadyForPing() {
-        return session.isConnected() && !isClosing();
+    public boolean isConnected() {
+        return session.isConnected();
     }
 
     @Override
@@ -174,7 +156,7 @@ public final class ClientConnection extends SocketConnection implements ClientEn
         }
     }
 
-    /** Writes a debug line under the connection's label; {@code text} has one placeholder. */
+    @Override
     public void log(String text, Object detail) {
         if (LOG.isDebugEnabled()) {
             LOG.debug("{} - " + text, label(), detail);
@@ -223,41 +205,11 @@ public final class ClientConnection extends SocketConnection implements ClientEn
     }
 
     @Override
-    public void writeFarewell(ClosedReason reason) {
-        farewell.accept(reason);
-    }
-
-    @Override
-    public boolean isEncrypted() {
-        return info.tls();
-    }
-
-    @Override
     public void forget(SubscriptionEntry sub) {
         onLoop(() -> session.forget(sub));
     }
 
     // The view of others.
-
-    @Override
-    public long id() {
-        return info.id();
-    }
-
-    @Override
-    public ConnectionKind kind() {
-        return info.kind();
-    }
-
-    @Override
-    public ConnectionType type() {
-        return info.type();
-    }
-
-    @Override
-    public ConnectionInfo info() {
-        return info;
-    }
 
     @Override
     public ConnectRequest request() {
@@ -305,28 +257,8 @@ public final class ClientConnection extends SocketConnection implements ClientEn
     }
 
     @Override
-    public boolean isClosed() {
-        return isClosing();
-    }
-
-    @Override
     public MessageOrigin origin() {
         return session.origin();
-    }
-
-    @Override
-    public void sendError(String text) {
-        onLoop(() -> send(ErrorText.line(text)));
-    }
-
-    @Override
-    public void close(ClosedReason reason) {
-        onLoop(() -> closeOnLoop(reason, null));
-    }
-
-    @Override
-    public void close(ClosedReason reason, String error) {
-        onLoop(() -> closeOnLoop(reason, ErrorText.line(error)));
     }
 
     @Override

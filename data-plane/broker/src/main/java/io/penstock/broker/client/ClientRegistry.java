@@ -63,19 +63,19 @@ public final class ClientRegistry {
         return true;
     }
 
-    void connected(ClientConnection connection) {
+    public void connected(AccountConnection connection) {
         connection.log("connected to account {}", connection.account().name());
         events.tell(listener -> listener.connected(connection));
         events.tell(listener -> listener.accountConnectionsChanged(connection.account()));
     }
 
-    void authenticationFailed(ClientConnection connection, AuthResult.Rejected rejected) {
+    public void authenticationFailed(AccountConnection connection, AuthResult.Rejected rejected) {
         counters.authenticationErrors.increment();
         connection.log("authentication failed: {}", rejected.detail());
         events.tell(listener -> listener.authenticationFailed(connection, rejected));
     }
 
-    void rateLimited(Account account, ClientConnection connection, RateLimit limit) {
+    void rateLimited(Account account, AccountConnection connection, RateLimit limit) {
         LOG.info("cid:{} of account {} is rate limited: {}", connection.id(), account.name(), limit.describe());
         events.tell(listener -> listener.rateLimited(account, connection, limit));
     }

@@ -78,7 +78,8 @@ public final class ClientSession implements ProtocolSink {
         this.parser = new ProtocolParser(this, context.options().maxControlLine(), maxPayload);
         this.subscriptions = new ConnectionSubscriptions(connection);
         this.publisher = new Publisher(connection, this::mapped);
-        this.throttle = new RateThrottle(connection, parser, publisher::publish);
+        this.throttle =
+                new RateThrottle(connection, context.clients(), parser, bytes -> publisher.publish(parser, bytes));
         parser.setAwaitingConnect(true);
     }
 
@@ -359,15 +360,15 @@ public final class ClientSession implements ProtocolSink {
         if (bound == null || stage != Stage.CONNECTED) {
             return;
         }
-        long payload = lowest(
-                lowest(limits.maxPayload(), bound.limits().maxPayload()),
+        long payload = UserLimits.lowest(
+                UserLimits.lowest(limits.maxPayload(), bound.limits().maxPayload()),
                 context.options().maxPayload());
         int serverSubscriptions = context.options().maxSubscriptions();
         long ofAccount = identity.management()
                 ? Management.MAX_SUBSCRIPTIONS
                 : bound.limits().maxSubscriptions();
-        long most = lowest(limits.maxSubscriptions(), ofAccount);
-        subscriptions.setMax(lowest(most, serverSubscriptions == 0 ? -1 : serverSubscriptions));
+        long most = UserLimits.lowest(limits.maxSubscriptions(), ofAccount);
+        subscriptions.setMax(UserLimits.lowest(most, serverSubscriptions == 0 ? -1 : serverSubscriptions));
         parser.setMaxControlLine(context.options().maxControlLine());
         parser.setMaxPayload((int) payload);
         throttle.refresh(limits.rates());
@@ -376,14 +377,6 @@ public final class ClientSession implements ProtocolSink {
         if (changed && announce) {
             sendInfo(false);
         }
-    }
-
-    /** The lower of two limits of which -1 means none. */
-    private static long lowest(long a, long b) {
-        if (a < 0 || b < 0) {
-            return Math.max(a, b);
-        }
-        return Math.min(a, b);
     }
 
     private void scheduleExpiry() {

@@ -40,7 +40,7 @@ public final class ConnectJson {
     private ConnectJson() {}
 
     /** @throws IOException when it is no JSON object or a field has the wrong type */
-    static ConnectRequest read(byte[] bytes, int offset, int length) throws IOException {
+    public static ConnectRequest read(byte[] bytes, int offset, int length) throws IOException {
         ConnectJson fields = new ConnectJson();
         try (JsonParser json = JSON.createParser(bytes, offset, length)) {
             if (json.nextToken() != JsonToken.START_OBJECT) {

@@ -13,7 +13,7 @@ import java.util.Map;
  * Decides for one connection what it may publish: answers of its permissions are remembered by subject, and replies it
  * may give are tracked. On the connection's loop.
  */
-final class PublishGuard {
+public final class PublishGuard {
     private static final int CACHED = 128;
 
     private static final int LONGEST_CACHED = 128;
@@ -38,12 +38,12 @@ final class PublishGuard {
         }
     }
 
-    PublishGuard(Permissions permissions, SubscriptionMemory memory) {
+    public PublishGuard(Permissions permissions, SubscriptionMemory memory) {
         this.memory = memory;
         this.permissions = permissions;
     }
 
-    boolean allows(byte[] bytes, int offset, int length, long now) {
+    public boolean allows(byte[] bytes, int offset, int length, long now) {
         int slot = SubjectHash.of(bytes, offset, length) & (CACHED - 1);
         byte[] cached = subjects[slot];
         if (cached == null || !Arrays.equals(cached, 0, cached.length, bytes, offset, offset + length)) {

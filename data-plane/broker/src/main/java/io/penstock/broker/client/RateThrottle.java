@@ -11,21 +11,22 @@ import io.penstock.broker.ratelimit.PublishLimiter;
 import io.penstock.broker.ratelimit.RateLimit;
 import io.penstock.broker.transport.Slice;
 import io.penstock.claims.RateLimits;
-import io.penstock.protocol.ProtocolParser;
+import io.penstock.protocol.ParsedMessage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 
 /**
  * Holds one connection to the rate limits of its account and user. A message above a rate is kept, and the input is
  * paused, until the message is due. Management connections are exempt. On the connection's loop.
  */
-final class RateThrottle {
+public final class RateThrottle {
     /** A pause costs system calls. Tokens build up meanwhile, so a longer pause does not lower the rate. */
     private static final long SHORTEST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    private final ClientConnection connection;
-    private final ProtocolParser parser;
-    private final BiConsumer<ProtocolParser, byte[]> publisher;
+    private final AccountConnection connection;
+    private final ClientRegistry clients;
+    private final ParsedMessage parser;
+    private final Consumer<byte[]> publisher;
 
     private Account account;
 
@@ -43,14 +44,16 @@ final class RateThrottle {
 
     private ScheduledFuture<?> timer;
 
-    RateThrottle(ClientConnection connection, ProtocolParser parser, BiConsumer<ProtocolParser, byte[]> publisher) {
+    public RateThrottle(
+            AccountConnection connection, ClientRegistry clients, ParsedMessage parser, Consumer<byte[]> publisher) {
         this.connection = connection;
+        this.clients = clients;
         this.parser = parser;
         this.publisher = publisher;
     }
 
     /** Counts an authenticated connect and delays it if need be. Returns false after closing a refused connection. */
-    boolean admitConnect(Account to, RateLimits ofUser) {
+    public boolean admitConnect(Account to, RateLimits ofUser) {
         if (connection.identity().management()) {
             return true;
         }
@@ -63,7 +66,7 @@ final class RateThrottle {
             waitFor(delayed.nanos(), delayed.cause(), now);
         } else if (decision instanceof ConnectDecision.Refused refused) {
             if (to.rateLimiter().isAdvisoryDue(refused.cause().rate(), now)) {
-                connection.context.clients().rateLimited(to, connection, refused.cause());
+                clients.rateLimited(to, connection, refused.cause());
             }
             connection.close(ClosedReason.CONNECT_RATE_EXCEEDED, refused.error());
             return false;
@@ -72,7 +75,7 @@ final class RateThrottle {
     }
 
     /** Takes over the limits in force. A message that waits is judged by them anew. */
-    void refresh(RateLimits ofUser) {
+    public void refresh(RateLimits ofUser) {
         if (account == null || account.rateLimiter().isCurrent(limiter, ofUser)) {
             return;
         }
@@ -85,7 +88,7 @@ final class RateThrottle {
     }
 
     /** Publishes the message that the parser reports, at once or when it is due. */
-    void publish(byte[] bytes) {
+    public void publish(byte[] bytes) {
         if (limiter != null) {
             long now = connection.lane.now();
             kind = PublishKind.of(bytes, parser.subjectOffset(), parser.subjectLength(), parser.contentLength());
@@ -96,11 +99,11 @@ final class RateThrottle {
                 return;
             }
         }
-        publisher.accept(parser, bytes);
+        publisher.accept(bytes);
     }
 
     /** Counts the current message again if a mapping made it one of a costlier kind; the next operation then waits. */
-    void mapped(Slice subject) {
+    public void mapped(Slice subject) {
         if (limiter == null) {
             return;
         }
@@ -121,7 +124,7 @@ final class RateThrottle {
         AccountRateLimiter rates = account.rateLimiter();
         rates.recordDelay(cause.rate(), Math.max(nanos, SHORTEST_PAUSE_NANOS));
         if (rates.isAdvisoryDue(cause.rate(), now)) {
-            connection.context.clients().rateLimited(account, connection, cause);
+            clients.rateLimited(account, connection, cause);
         }
     }
 
@@ -140,17 +143,17 @@ final class RateThrottle {
         timer = null;
         held = null;
         if (message != null) {
-            connection.inBurst(() -> publisher.accept(parser, message));
+            connection.inBurst(() -> publisher.accept(message));
         }
         ended.resume();
     }
 
-    int heldBytes() {
+    public int heldBytes() {
         return held == null ? 0 : held.length;
     }
 
     /** The connection ends or leaves its account. */
-    void close() {
+    public void close() {
         closeLimiter();
         account = null;
         held = null;

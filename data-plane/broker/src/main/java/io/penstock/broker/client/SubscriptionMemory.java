@@ -9,12 +9,12 @@ import io.penstock.broker.memory.MemoryShare;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** What one bound connection has charged to its account: itself, its subscriptions and its reply entries. On its loop. */
-final class SubscriptionMemory implements MemoryHolder {
+public final class SubscriptionMemory implements MemoryHolder {
 
     /** The heap bytes of a connection with its channel, parser and session. */
     private static final int CONNECTION_BYTES = 5 * 1024;
 
-    private final ClientConnection connection;
+    private final AccountConnection connection;
 
     /** Null while the connection is not bound. */
     private MemoryShare share;
@@ -25,12 +25,12 @@ final class SubscriptionMemory implements MemoryHolder {
     /** Written by the loop. */
     private final AtomicLong charged = new AtomicLong();
 
-    SubscriptionMemory(ClientConnection connection) {
+    public SubscriptionMemory(AccountConnection connection) {
         this.connection = connection;
     }
 
     /** Charges the connection itself; false when the account is refused more memory. */
-    boolean bind(Account account, Identity identity, ConnectRequest request) {
+    public boolean bind(Account account, Identity identity, ConnectRequest request) {
         share = account.memory().subscriptions();
         exempt = identity.management() || account.isSystem();
         if (!exempt) {
@@ -43,7 +43,7 @@ final class SubscriptionMemory implements MemoryHolder {
         return text == null ? 0 : text.length();
     }
 
-    boolean tryCharge(long bytes) {
+    public boolean tryCharge(long bytes) {
         if (share == null) {
             return false;
         }
@@ -56,7 +56,7 @@ final class SubscriptionMemory implements MemoryHolder {
         return true;
     }
 
-    void release(long bytes) {
+    public void release(long bytes) {
         if (share != null) {
             charged.addAndGet(-bytes);
             share.release(bytes);
@@ -64,7 +64,7 @@ final class SubscriptionMemory implements MemoryHolder {
     }
 
     /** Releases everything. */
-    void unbind() {
+    public void unbind() {
         if (share != null) {
             share.remove(this);
             release(charged.get());

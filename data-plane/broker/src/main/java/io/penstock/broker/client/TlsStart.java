@@ -8,12 +8,15 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.ConnectionInfo;
+import io.penstock.broker.tls.TlsOptions;
 import io.penstock.broker.transport.ErrorText;
 import io.penstock.broker.transport.TlsContexts;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
@@ -24,7 +27,7 @@ import javax.net.ssl.SSLSession;
 public final class TlsStart extends ChannelInboundHandlerAdapter {
     private static final int HANDSHAKE_RECORD = 0x16;
 
-    private final ClientConnection connection;
+    private final AccountConnection connection;
     private final TlsContexts tls;
     private final boolean plainAllowed;
     private final Runnable onReady;
@@ -35,25 +38,80 @@ public final class TlsStart extends ChannelInboundHandlerAdapter {
      * @param plainAllowed whether a client that begins without TLS may go on so
      * @param onReady runs after the handshake, or when the client stays without TLS
      */
-    TlsStart(ClientConnection connection, TlsContexts tls, boolean plainAllowed, Runnable onReady) {
+    private TlsStart(AccountConnection connection, TlsContexts tls, boolean plainAllowed, Runnable onReady) {
         this.connection = connection;
         this.tls = tls;
         this.plainAllowed = plainAllowed;
         this.onReady = onReady;
     }
 
+    /**
+     * Orders INFO and TLS on an accepted connection as its listener's options say.
+     *
+     * @param sendInfo is run once, before or after the handshake
+     * @param awaitConnect is run when INFO is sent and the way is free
+     */
+    public static void begin(
+            AccountConnection connection,
+            TlsContexts tls,
+            boolean plainAllowed,
+            Runnable sendInfo,
+            Runnable awaitConnect) {
+        TlsOptions options = tls.options();
+        boolean onlyFirst =
+                options.handshakeFirst() && options.handshakeFirstFallback().isZero();
+        AtomicBoolean informed = new AtomicBoolean();
+        Runnable informOnce = () -> {
+            if (informed.compareAndSet(false, true)) {
+                sendInfo.run();
+            }
+        };
+        TlsStart start = new TlsStart(connection, tls, plainAllowed && !onlyFirst, () -> {
+            informOnce.run();
+            awaitConnect.run();
+        });
+        ChannelPipeline pipeline = start.pipeline();
+        pipeline.addBefore(pipeline.context(connection.input()).name(), "tls-start", start);
+        if (onlyFirst) {
+            start.expect();
+        } else if (options.handshakeFirst()) {
+            start.sniff();
+            var _ = connection.lane.loop.schedule(
+                    () -> {
+                        if (start.isSilent() && !connection.isClosed()) {
+                            start.afterInfo(informOnce);
+                        }
+                    },
+                    options.handshakeFirstFallback().toMillis(),
+                    TimeUnit.MILLISECONDS);
+        } else {
+            start.afterInfo(informOnce);
+        }
+    }
+
+    private void afterInfo(Runnable sendInfo) {
+        sendInfo.run();
+        // In the clear, so it must be past the place where TLS will stand.
+        connection.flush();
+        if (plainAllowed) {
+            sniff();
+        } else {
+            expect();
+        }
+    }
+
     /** Waits for the first byte to decide. */
-    void sniff() {
+    private void sniff() {
         sniffing = true;
     }
 
     /** Whether the client has not said anything yet. */
-    boolean isSilent() {
+    private boolean isSilent() {
         return silent;
     }
 
     /** Expects a handshake next. */
-    void expect() {
+    private void expect() {
         sniffing = false;
         if (!tls.admits(System.nanoTime() / 1_000_000_000L)) {
             connection.close(ClosedReason.TLS_HANDSHAKE_FAILURE, ErrorText.THROTTLED);

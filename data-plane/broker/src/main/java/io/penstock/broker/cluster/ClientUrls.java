@@ -1,13 +1,9 @@
 package io.penstock.broker.cluster;
 
+import io.penstock.broker.context.OwnAddresses;
 import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.options.WebSocketOptions;
-import java.net.Inet6Address;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.NetworkInterface;
-import java.net.SocketException;
-import java.util.ArrayList;
 import java.util.List;
 
 /** Where clients can connect to this node. */
@@ -16,52 +12,13 @@ final class ClientUrls {
 
     /** {@code host:port} of this node's clients, as others are to tell theirs. */
     static List<String> own(BrokerOptions options, InetSocketAddress bound) {
-        return bound == null ? List.of() : urls(options.clientAdvertise(), options.host(), bound);
+        return bound == null ? List.of() : OwnAddresses.of(options.clientAdvertise(), options.host(), bound);
     }
 
     static List<String> ownWebSocket(BrokerOptions options, InetSocketAddress bound) {
         WebSocketOptions webSocket = options.webSocket();
-        return webSocket == null || bound == null ? List.of() : urls(webSocket.advertise(), webSocket.host(), bound);
-    }
-
-    private static List<String> urls(String advertised, String host, InetSocketAddress bound) {
-        if (advertised != null && !advertised.isEmpty()) {
-            boolean hasPort = advertised.lastIndexOf(':') > advertised.lastIndexOf(']');
-            return List.of(hasPort ? advertised : advertised + ":" + bound.getPort());
-        }
-        List<String> hosts = isAny(host) ? ownAddresses() : List.of(host);
-        return hosts.stream().map(one -> hostPort(one, bound.getPort())).toList();
-    }
-
-    private static String hostPort(String host, int port) {
-        return (host.indexOf(':') >= 0 && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port;
-    }
-
-    static boolean isAny(String host) {
-        return host.isEmpty() || host.equals("0.0.0.0") || host.equals("::") || host.equals("[::]");
-    }
-
-    /** Addresses of this host that others can reach; the loopback one when there is no other. */
-    static List<String> ownAddresses() {
-        List<String> found = new ArrayList<>();
-        try {
-            for (NetworkInterface one : NetworkInterface.networkInterfaces().toList()) {
-                if (one.isUp() && !one.isLoopback()) {
-                    one.inetAddresses()
-                            .filter(address -> !address.isLoopbackAddress() && !address.isLinkLocalAddress())
-                            .forEach(address -> found.add(text(address)));
-                }
-            }
-        } catch (SocketException _) {
-            // A host that hides its interfaces can only be reached by what is advertised.
-            return List.of("127.0.0.1");
-        }
-        return found.isEmpty() ? List.of("127.0.0.1") : found;
-    }
-
-    private static String text(InetAddress address) {
-        String text = address.getHostAddress();
-        int zone = text.indexOf('%');
-        return address instanceof Inet6Address && zone >= 0 ? text.substring(0, zone) : text;
+        return webSocket == null || bound == null
+                ? List.of()
+                : OwnAddresses.of(webSocket.advertise(), webSocket.host(), bound);
     }
 }

@@ -1,19 +1,13 @@
 package io.penstock.broker.cluster;
 
-import io.netty.bootstrap.Bootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import io.netty.channel.ChannelOption;
 import io.penstock.broker.route.RouteAddress;
 import io.penstock.broker.route.RouteInfo;
+import io.penstock.broker.transport.Connector;
 import io.penstock.broker.transport.LoopLane;
 import io.vertx.core.internal.VertxInternal;
 import java.net.ConnectException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -179,56 +173,23 @@ final class Dialer {
     }
 
     private void connect(RouteDial attempt, LoopLane lane) {
-        InetSocketAddress address;
-        try {
-            InetAddress[] all = InetAddress.getAllByName(attempt.address().host());
-            InetAddress one = all[ThreadLocalRandom.current().nextInt(all.length)];
-            address = new InetSocketAddress(one, attempt.address().port());
-        } catch (UnknownHostException e) {
-            attempt.done(
-                    RouteDial.Outcome.FAILED,
-                    null,
-                    "no address of " + attempt.address().host());
-            return;
-        }
-        new Bootstrap()
-                .group(lane.loop)
-                .channelFactory(vertx.transport().channelFactory(false))
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS)
-                .option(ChannelOption.TCP_NODELAY, true)
-                .option(ChannelOption.SO_KEEPALIVE, true)
-                .handler(new Arrival(lane, attempt))
-                .connect(address)
-                .addListener((ChannelFuture done) -> {
-                    if (!done.isSuccess()) {
-                        boolean refused = done.cause() instanceof ConnectException
-                                && String.valueOf(done.cause().getMessage()).contains("refused");
-                        attempt.done(
-                                refused ? RouteDial.Outcome.REFUSED : RouteDial.Outcome.FAILED,
-                                null,
-                                done.cause().getMessage());
+        Connector.connect(
+                vertx,
+                lane,
+                InetSocketAddress.createUnresolved(
+                        attempt.address().host(), attempt.address().port()),
+                Duration.ofMillis(CONNECT_MILLIS),
+                channel -> {
+                    if (!mesh.take(channel, lane, attempt)) {
+                        attempt.done(RouteDial.Outcome.FAILED, null, "this node stops");
                     }
+                },
+                cause -> {
+                    boolean refused = cause instanceof ConnectException
+                            && String.valueOf(cause.getMessage()).contains("refused");
+                    attempt.done(
+                            refused ? RouteDial.Outcome.REFUSED : RouteDial.Outcome.FAILED, null, cause.getMessage());
                 });
-    }
-
-    /** Hands a connection over as soon as it is open, before anything is read from it. */
-    private final class Arrival extends ChannelInboundHandlerAdapter {
-        private final LoopLane lane;
-        private final RouteDial attempt;
-
-        Arrival(LoopLane lane, RouteDial attempt) {
-            this.lane = lane;
-            this.attempt = attempt;
-        }
-
-        @Override
-        public void channelActive(ChannelHandlerContext context) {
-            Channel channel = context.channel();
-            channel.pipeline().remove(this);
-            if (!mesh.take(channel, lane, attempt)) {
-                attempt.done(RouteDial.Outcome.FAILED, null, "this node stops");
-            }
-        }
     }
 
     private void ended(Target target, RouteDial.Outcome outcome, RouteInfo info, String detail) {

@@ -3,6 +3,7 @@ package io.penstock.broker.cluster;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.route.WireName;
 import io.penstock.broker.routing.Interest;
+import io.penstock.broker.routing.LocalInterest;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
@@ -76,16 +77,26 @@ final class InterestFeed {
         pass(out);
     }
 
-    private StringBuilder tell(Interest interest, StringBuilder before) {
+    private StringBuilder tell(Interest marked, StringBuilder before) {
+        boolean tags = route.knowsLeaves();
+        Interest interest = tags ? marked : marked.untagged();
         LocalAccount account = route.context.registry().find(interest.account());
         boolean wanted = account != null && route.options().permissions().isImported(interest.pattern());
-        int weight = wanted ? account.graph().interest().weight(interest) : 0;
+        int weight = 0;
+        if (wanted) {
+            LocalInterest local = account.graph().interest();
+            weight = tags ? local.weight(interest) : local.totalWeight(interest);
+        }
         Integer known = weight == 0 ? told.remove(interest) : told.put(interest, weight);
         if (weight == (known == null ? 0 : known)) {
             return before;
         }
         StringBuilder out = before == null ? new StringBuilder() : before;
-        StringBuilder line = new StringBuilder(weight == 0 ? "RS- " : "RS+ ");
+        StringBuilder line =
+                new StringBuilder(interest.leafCluster() == null ? "RS" : "LS").append(weight == 0 ? "- " : "+ ");
+        if (interest.leafCluster() != null) {
+            line.append(interest.leafCluster()).append(' ');
+        }
         if (!route.isDedicated()) {
             line.append(WireName.encode(interest.account())).append(' ');
         }

@@ -5,6 +5,7 @@ import io.penstock.broker.ClosedReason;
 import io.penstock.broker.ConnectionType;
 import io.penstock.broker.account.ClusterInterest;
 import io.penstock.broker.account.LocalAccount;
+import io.penstock.broker.context.OwnAddresses;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.ClusterView;
 import io.penstock.broker.route.NodeDescription;
@@ -246,7 +247,7 @@ public final class Mesh implements ClusterView, ClusterInterest {
     private void replaceOrRefuse(RemoteNode known, RouteConnection route) {
         RouteInfo said = route.remote();
         boolean samePlace = said.port() == known.info.port() && said.host().equals(known.info.host());
-        if (samePlace && !ClientUrls.isAny(said.host())) {
+        if (samePlace && !OwnAddresses.isAny(said.host())) {
             CompletableFuture<?>[] gone = known.open().stream()
                     .map(connection -> {
                         connection.close(ClosedReason.STALE_CONNECTION, null);
@@ -407,7 +408,7 @@ public final class Mesh implements ClusterView, ClusterInterest {
         }
         String host = options().host();
         return host.equals(target.host())
-                || (ClientUrls.isAny(host) && ClientUrls.ownAddresses().contains(target.host()));
+                || (OwnAddresses.isAny(host) && OwnAddresses.ownAddresses().contains(target.host()));
     }
 
     // What nodes tell each other.

@@ -45,6 +45,7 @@ final class OwnInfo {
                 dedicated,
                 cluster.compression(),
                 cluster.permissions(),
-                lameDuck);
+                lameDuck,
+                lameDuck ? List.of() : context.node().leafUrls());
     }
 }

@@ -29,7 +29,7 @@ final class RemoteInterest {
 
     RemoteInterest(RouteConnection route) {
         this.route = route;
-        this.target = new SubscriptionTarget.Remote(route);
+        this.target = new SubscriptionTarget.Remote(route, null);
     }
 
     /** @param weight 0 for no longer */
@@ -64,7 +64,9 @@ final class RemoteInterest {
     }
 
     private SubscriptionEntry subscribe(LocalAccount account, Interest interest, int weight) {
-        SubscriptionEntry sub = new SubscriptionEntry(account, interest.pattern(), interest.queue(), target);
+        SubscriptionTarget to =
+                interest.leafCluster() == null ? target : new SubscriptionTarget.Remote(route, interest.leafCluster());
+        SubscriptionEntry sub = new SubscriptionEntry(account, interest.pattern(), interest.queue(), to);
         sub.setFilter(permissions().keptBack(interest.pattern()));
         sub.reweigh(weight);
         account.graph().add(sub);

@@ -3,6 +3,7 @@ package io.penstock.broker.cluster;
 import io.netty.channel.Channel;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.ConnectionKind;
+import io.penstock.broker.context.OwnAddresses;
 import io.penstock.broker.options.TraceOptions;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.RouteAddress;
@@ -168,7 +169,7 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
         if (said.port() <= 0) {
             return null;
         }
-        return new RouteAddress(ClientUrls.isAny(said.host()) ? host : said.host(), said.port(), null, null);
+        return new RouteAddress(OwnAddresses.isAny(said.host()) ? host : said.host(), said.port(), null, null);
     }
 
     /** Which of the connections between the two nodes it is. */
@@ -188,6 +189,11 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
 
     boolean isDedicated() {
         return dedicated;
+    }
+
+    /** Whether the other node understands which cluster behind a leaf link interest and messages come from. */
+    boolean knowsLeaves() {
+        return remote.leaves().understood();
     }
 
     /** Whether messages of this account take this connection. */
@@ -226,7 +232,8 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
         if (!takesMore(from, message.publisherSocket())) {
             return false;
         }
-        RouteEncoder.write(from.outbox(this), message, !dedicated, place);
+        RouteEncoder.write(
+                from.outbox(this), message, !dedicated, !message.leafCluster().isEmpty() && knowsLeaves(), place);
         RouteTrace tracing = trace;
         if (tracing != null) {
             tracing.routed(message, place);

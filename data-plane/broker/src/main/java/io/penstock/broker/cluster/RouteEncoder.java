@@ -13,23 +13,26 @@ final class RouteEncoder {
 
     /**
      * @param withAccount false on a route that carries one account only
+     * @param tagged whether to name the cluster behind the leaf link that the message came by
      * @param place the other node's place in the message's delivery plan
      */
-    static void write(Outbox outbox, Envelope message, boolean withAccount, int place) {
+    static void write(Outbox outbox, Envelope message, boolean withAccount, boolean tagged, int place) {
         Content content = message.content();
         boolean asItCame = content.hasTail()
                 && message.shownSlice().isEmpty()
                 && message.choices().length(place) == 0;
         Content.Form form = asItCame ? Content.Form.TAIL : Content.Form.WITH_HEADERS;
         byte[] out = outbox.beginMessage(headLength(message, place), content, form);
-        int p = writeSubject(message, withAccount, out, outbox.position());
+        int at = tagged ? writeTaggedVerb(message, out, outbox.position()) : writeVerb(message, out, outbox.position());
+        int p = writeSubject(message, withAccount, out, at);
         outbox.endMessage(asItCame ? p : writeArguments(message, place, out, p), content, form);
     }
 
     /** The head of a message without its line end, for the trace. */
     static String head(Envelope message, boolean withAccount, int place) {
         byte[] out = new byte[headLength(message, place)];
-        int end = writeArguments(message, place, out, writeSubject(message, withAccount, out, 0));
+        int end = writeArguments(
+                message, place, out, writeSubject(message, withAccount, out, writeVerb(message, out, 0)));
         return new String(out, 0, end - 2, StandardCharsets.ISO_8859_1);
     }
 
@@ -39,17 +42,28 @@ final class RouteEncoder {
                 + message.shownSlice().length()
                 + message.replySlice().length()
                 + message.choices().length(place)
-                + "=  + ".length()
+                + message.leafCluster().length()
+                + "L =  + ".length()
                 + MessageHead.OVERHEAD;
     }
 
-    private static int writeSubject(Envelope message, boolean withAccount, byte[] out, int at) {
+    private static int writeTaggedVerb(Envelope message, byte[] out, int at) {
+        int p = writeVerb(message, out, message.headersLength() > 0 ? at + 1 : at);
+        out[at] = 'L';
+        return MessageHead.writeToken(message.leafCluster(), out, p);
+    }
+
+    private static int writeVerb(Envelope message, byte[] out, int at) {
         out[at] = (byte) (message.headersLength() > 0 ? 'H' : 'R');
         out[at + 1] = 'M';
         out[at + 2] = 'S';
         out[at + 3] = 'G';
         out[at + 4] = ' ';
-        int p = withAccount ? MessageHead.copy(message.account().routePrefix(), out, at + 5) : at + 5;
+        return at + 5;
+    }
+
+    private static int writeSubject(Envelope message, boolean withAccount, byte[] out, int at) {
+        int p = withAccount ? MessageHead.copy(message.account().routePrefix(), out, at) : at;
         return MessageHead.writeToken(message.subjectSlice(), out, p);
     }
 

@@ -437,13 +437,13 @@ final class RouteSession implements RouteSink {
     // Messages.
 
     @Override
-    public void onInterest(String account, String pattern, String queue, int weight) {
+    public void onInterest(String leafCluster, String account, String pattern, String queue, int weight) {
         if (route.trace != null) {
             route.trace.heardInterest(account, pattern, queue, weight);
         }
         route.lane.spend(Lane.WORK_BETWEEN_CHECKS);
         String name = account == null ? route.slots().account(route.slot()) : WireName.decode(account);
-        route.interest.set(new Interest(name, pattern, queue), weight);
+        route.interest.set(new Interest(name, pattern, queue, leafCluster), weight);
     }
 
     @Override
@@ -470,6 +470,9 @@ final class RouteSession implements RouteSink {
 
     private static void describe(RouteParser message, byte[] bytes, Envelope envelope) {
         envelope.setSubject(bytes, message.subjectOffset(), message.subjectLength(), message.subjectHash(bytes));
+        if (message.clusterLength() > 0) {
+            envelope.leafCluster().set(bytes, message.clusterOffset(), message.clusterLength());
+        }
         if (message.hasShown()) {
             envelope.shownSlice().set(message.shown(bytes));
         }

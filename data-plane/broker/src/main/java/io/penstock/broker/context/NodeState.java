@@ -5,6 +5,7 @@ import io.penstock.broker.memory.NodeMemory;
 import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.route.NodeDescription;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** The options, identity and addresses of this node as they are now. Safe for use from any thread. */
@@ -19,6 +20,7 @@ public final class NodeState {
     private volatile int peerPort;
     private volatile InetSocketAddress clientAddress;
     private volatile InetSocketAddress webSocketAddress;
+    private volatile List<String> leafUrls = List.of();
     private volatile boolean lameDuck;
 
     public NodeState(BrokerOptions options, ServerIdentity identity) {
@@ -71,6 +73,15 @@ public final class NodeState {
 
     public void setWebSocketAddress(InetSocketAddress bound) {
         webSocketAddress = bound;
+    }
+
+    /** {@code host:port} under which leaf nodes are told of this node; empty when they are not. */
+    public List<String> leafUrls() {
+        return leafUrls;
+    }
+
+    public void setLeafUrls(List<String> urls) {
+        leafUrls = urls;
     }
 
     public boolean isLameDuck() {

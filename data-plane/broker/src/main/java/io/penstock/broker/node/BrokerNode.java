@@ -10,6 +10,7 @@ import io.penstock.broker.ClosedReason;
 import io.penstock.broker.Connection;
 import io.penstock.broker.ConnectionSnapshot;
 import io.penstock.broker.InterestStats;
+import io.penstock.broker.LeafNodes;
 import io.penstock.broker.ServerIdentity;
 import io.penstock.broker.account.JetStreamListeners;
 import io.penstock.broker.account.LocalAccount;
@@ -25,6 +26,9 @@ import io.penstock.broker.cluster.Mesh;
 import io.penstock.broker.cluster.NoCluster;
 import io.penstock.broker.context.EventListeners;
 import io.penstock.broker.context.NodeState;
+import io.penstock.broker.leafnode.LeafContext;
+import io.penstock.broker.leafnode.Leaves;
+import io.penstock.broker.leafnode.OpenLinks;
 import io.penstock.broker.memory.MemoryStats;
 import io.penstock.broker.metering.TrafficStats;
 import io.penstock.broker.options.BrokerOptions;
@@ -37,6 +41,7 @@ import io.penstock.broker.routing.Routers;
 import io.penstock.broker.transport.Acceptor;
 import io.penstock.broker.transport.EventLoops;
 import io.penstock.broker.transport.Lanes;
+import io.penstock.broker.websocket.WebSocketDialer;
 import io.penstock.broker.websocket.WebSocketListener;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -78,6 +83,7 @@ final class BrokerNode implements Broker {
     private final Acceptor clientAcceptor;
     private final Acceptor webSocketAcceptor;
     private final LameDuck lameDuck;
+    private final Leaves leaves;
 
     /** Null on a node that stands alone. */
     private final Mesh mesh;
@@ -93,7 +99,7 @@ final class BrokerNode implements Broker {
         clients = new ClientRegistry(node, events, timer);
         mesh = options.cluster() == null
                 ? null
-                : new Mesh(new ClusterContext(node, (VertxInternal) vertx, routers, registry, clients::announceUrls));
+                : new Mesh(new ClusterContext(node, (VertxInternal) vertx, routers, registry, this::urlsChanged));
         registry.begin(mesh);
         access = new ClientAccess(registry.getOrCreate(AccountRegistry.GLOBAL));
         ServerInfo serverInfo = new ServerInfo(node, access, mesh == null ? type -> List.of() : mesh::announcedUrls);
@@ -101,6 +107,24 @@ final class BrokerNode implements Broker {
         clientAcceptor = new Acceptor(vertx, lanes.loops());
         webSocketAcceptor = new Acceptor(vertx, lanes.loops());
         lameDuck = new LameDuck(node, clients, timer);
+        LeafContext leafContext = new LeafContext(
+                clientContext, (VertxInternal) vertx, registry, events, new OpenLinks(), this::leafUrls);
+        leaves = new Leaves(leafContext, new WebSocketDialer(node));
+    }
+
+    private void urlsChanged() {
+        clients.announceUrls();
+        leaves.urlsChanged();
+    }
+
+    private List<String> leafUrls() {
+        List<String> all = mesh == null ? List.of() : mesh.urls().leaves();
+        return all.isEmpty() ? node.leafUrls() : all;
+    }
+
+    @Override
+    public LeafNodes leaves() {
+        return leaves;
     }
 
     @Override
@@ -142,13 +166,16 @@ final class BrokerNode implements Broker {
     public CompletionStage<Void> start() {
         try {
             access.loadTls(options());
+            leaves.loadTls(options());
         } catch (IllegalArgumentException e) {
             return Future.<Void>failedFuture(e).toCompletionStage();
         }
         EventLoops.watchDeadlines(lanes, options());
         return openClients()
                 .compose(ignored -> openWebSockets())
+                .compose(ignored -> leaves.listen())
                 .compose(ignored -> mesh == null ? Future.succeededFuture() : mesh.start())
+                .onSuccess(ignored -> leaves.dial())
                 .toCompletionStage();
     }
 
@@ -168,7 +195,7 @@ final class BrokerNode implements Broker {
         if (webSocket == null) {
             return Future.succeededFuture();
         }
-        WebSocketListener listener = new WebSocketListener(clientContext);
+        WebSocketListener listener = new WebSocketListener(clientContext, leaves);
         return webSocketAcceptor
                 .open("WebSocket clients", webSocket.host(), webSocket.port(), listener::accept)
                 .onSuccess(node::setWebSocketAddress)
@@ -213,7 +240,9 @@ final class BrokerNode implements Broker {
     @Override
     public void reload(BrokerOptions changed) {
         access.loadTls(changed);
+        leaves.loadTls(changed);
         node.setOptions(changed);
+        leaves.reload();
         if (mesh != null) {
             mesh.reload();
         }
@@ -235,7 +264,8 @@ final class BrokerNode implements Broker {
     }
 
     private Future<Void> unbind() {
-        return Future.join(clientAcceptor.unbind(), webSocketAcceptor.unbind()).mapEmpty();
+        return Future.join(clientAcceptor.unbind(), webSocketAcceptor.unbind(), leaves.unbind())
+                .mapEmpty();
     }
 
     @Override
@@ -243,6 +273,7 @@ final class BrokerNode implements Broker {
         events.tell(BrokerEvents::stopping);
         return unbind().compose(ignored -> {
                     clients.all().forEach(connection -> connection.close(ClosedReason.SERVER_SHUTDOWN));
+                    leaves.stop();
                     return awaitChannelsClosed(System.nanoTime());
                 })
                 .compose(ignored -> stopMesh(System.nanoTime()))
@@ -267,7 +298,8 @@ final class BrokerNode implements Broker {
     }
 
     private Future<Void> awaitChannelsClosed(long since) {
-        if (!clients.hasOpenSockets() || System.nanoTime() - since > TimeUnit.MILLISECONDS.toNanos(STOP_MILLIS)) {
+        if (!(clients.hasOpenSockets() || leaves.hasOpenSockets())
+                || System.nanoTime() - since > TimeUnit.MILLISECONDS.toNanos(STOP_MILLIS)) {
             return Future.succeededFuture();
         }
         return vertx.timer(2).compose(ignored -> awaitChannelsClosed(since));
@@ -298,7 +330,8 @@ final class BrokerNode implements Broker {
 
     @Override
     public Connection connection(long id) {
-        return clients.find(id);
+        Connection client = clients.find(id);
+        return client != null ? client : leaves.find(id);
     }
 
     @Override
@@ -337,7 +370,8 @@ final class BrokerNode implements Broker {
                 subscriptions,
                 accounts.size(),
                 active,
-                mesh == null ? RouteTotals.NONE : mesh.totals());
+                mesh == null ? RouteTotals.NONE : mesh.totals(),
+                leaves.totals());
     }
 
     @Override

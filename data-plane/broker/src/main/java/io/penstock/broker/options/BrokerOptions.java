@@ -1,5 +1,6 @@
 package io.penstock.broker.options;
 
+import io.penstock.broker.leaf.LeafOptions;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.tls.TlsOptions;
 import java.time.Duration;
@@ -174,6 +175,11 @@ public final class BrokerOptions {
         return values.cluster;
     }
 
+    /** Leaf links in both directions; never null. */
+    public LeafOptions leaves() {
+        return values.leaves;
+    }
+
     /** Which lines of the protocol are traced; default none. */
     public TraceOptions trace() {
         return values.trace;
@@ -219,6 +225,7 @@ public final class BrokerOptions {
         private List<String> tags = List.of();
         private Map<String, String> metadata = Map.of();
         private ClusterOptions cluster;
+        private LeafOptions leaves = LeafOptions.NONE;
         private TraceOptions trace = TraceOptions.OFF;
         private int eventLoops = 0;
         private Transport transport = Transport.AUTO;
@@ -255,6 +262,7 @@ public final class BrokerOptions {
             copy.tags = tags;
             copy.metadata = metadata;
             copy.cluster = cluster;
+            copy.leaves = leaves;
             copy.trace = trace;
             copy.eventLoops = eventLoops;
             copy.transport = transport;
@@ -401,6 +409,11 @@ public final class BrokerOptions {
 
         public Builder metadata(Map<String, String> value) {
             this.metadata = Map.copyOf(value);
+            return this;
+        }
+
+        public Builder leaves(LeafOptions value) {
+            this.leaves = value;
             return this;
         }
 

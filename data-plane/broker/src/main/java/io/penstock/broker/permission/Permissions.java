@@ -4,6 +4,7 @@ import io.penstock.broker.internal.PublishRights;
 import io.penstock.protocol.Subjects;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * What one user may publish and subscribe to. Immutable, pure and thread-safe.
@@ -47,6 +48,12 @@ public final class Permissions {
     /** Leave to answer, or null. */
     public ResponsePermission responses() {
         return responses;
+    }
+
+    public boolean isSameAs(Permissions other) {
+        return publish.equals(other.publish)
+                && subscribe.equals(other.subscribe)
+                && Objects.equals(responses, other.responses);
     }
 
     /** Whether any publish is free, so that nothing need be checked. */

@@ -48,10 +48,19 @@ public record RouteInfo(
         CompressionMode compression,
         RoutePermissions permissions,
         boolean lameDuck,
-        boolean queueRelay) {
+        boolean queueRelay,
+        Leaves leaves) {
     private static final ObjectMapper JSON = new ObjectMapper();
     /** Level of the protocol between nodes. */
     private static final int LEVEL = 2;
+
+    /**
+     * What a node says about leaf links.
+     *
+     * @param understood whether it reads the lines that name a cluster behind a leaf link
+     * @param urls {@code host:port} of its leaf node listener
+     */
+    public record Leaves(boolean understood, List<String> urls) {}
 
     public RouteInfo {
         clientUrls = List.copyOf(clientUrls);
@@ -76,7 +85,8 @@ public record RouteInfo(
             Set<String> accounts,
             CompressionMode compression,
             RoutePermissions permissions,
-            boolean lameDuck) {
+            boolean lameDuck,
+            List<String> leafUrls) {
         this(
                 node,
                 host,
@@ -94,7 +104,8 @@ public record RouteInfo(
                 compression,
                 permissions,
                 lameDuck,
-                true);
+                true,
+                new Leaves(true, leafUrls));
     }
 
     /** The same, for one connection. */
@@ -116,7 +127,8 @@ public record RouteInfo(
                 compression,
                 permissions,
                 lameDuck,
-                queueRelay);
+                queueRelay,
+                leaves);
     }
 
     /** The same, told to others. */
@@ -138,7 +150,8 @@ public record RouteInfo(
                 compression,
                 permissions,
                 lameDuck,
-                queueRelay);
+                queueRelay,
+                leaves);
     }
 
     /** The line that says it. */
@@ -164,6 +177,8 @@ public record RouteInfo(
         list(json, "ws_connect_urls", webSocketUrls);
         flag(json, "ldm", lameDuck);
         flag(json, "queue_relay", queueRelay);
+        flag(json, "leaf_origins", leaves.understood());
+        list(json, "leafnode_urls", leaves.urls());
         json.put("compression", compression.text());
         subjects(json, "import", permissions.imports());
         subjects(json, "export", permissions.exports());
@@ -262,7 +277,8 @@ public record RouteInfo(
                 CompressionMode.of(json.path("compression").asText("")),
                 new RoutePermissions(subjects(json.path("import")), subjects(json.path("export"))),
                 json.path("ldm").asBoolean(),
-                json.path("queue_relay").asBoolean());
+                json.path("queue_relay").asBoolean(),
+                new Leaves(json.path("leaf_origins").asBoolean(), texts(json.path("leafnode_urls"))));
     }
 
     private static List<String> texts(JsonNode array) {

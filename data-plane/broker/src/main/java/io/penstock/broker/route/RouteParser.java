@@ -1,6 +1,7 @@
 package io.penstock.broker.route;
 
 import io.penstock.protocol.ParseFailure;
+import io.penstock.protocol.ParsedMessage;
 import io.penstock.protocol.SubjectHash;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -19,15 +20,26 @@ import java.util.Arrays;
  *
  * {@code = shown} names the subject that receivers are to see when it is not the one that is routed by. On a route that
  * carries one account only, the account is left out.
+ *
+ * <p>What concerns a leaf link has the verbs {@code LS+}, {@code LS-}, {@code LMSG} and {@code LHMSG}, and the cluster behind
+ * the link before the account. On a leaf link itself the verbs are {@code LS+}, {@code LS-}, {@code LMSG} and {@code HMSG},
+ * and lines have no cluster, account or shown subject.
  */
-public final class RouteParser {
+public final class RouteParser implements ParsedMessage {
     private static final int KEPT_BYTES = 64 * 1024;
     private static final int MAX_SIZE_DIGITS = 9;
     private static final int MAX_CONTENT = 256 * 1024 * 1024;
+    private static final int FIRST_TOKENS = 16;
     private static final byte[] EMPTY = {};
 
     private final RouteSink sink;
     private final int maxLine;
+    private final boolean leafLink;
+    private int maxContent = MAX_CONTENT;
+
+    /** 1 while the line at hand names a cluster, else 0. */
+    private int tagged;
+
     private boolean accountOmitted;
     private boolean open;
     private boolean stopped;
@@ -40,8 +52,8 @@ public final class RouteParser {
     /** Bytes of the operation in {@link #held}, 0 while its line is not whole. */
     private int heldNeeded;
 
-    private int[] tokenStart = new int[16];
-    private int[] tokenEnd = new int[16];
+    private int[] tokenStart = new int[FIRST_TOKENS];
+    private int[] tokenEnd = new int[FIRST_TOKENS];
     private int tokens;
 
     private int shown;
@@ -55,6 +67,17 @@ public final class RouteParser {
 
     /** @param maxLine bytes of one line */
     public RouteParser(RouteSink sink, int maxLine) {
+        this(sink, maxLine, false);
+    }
+
+    /** A parser of what the other end of a leaf link sends. */
+    public static RouteParser ofLeafLink(RouteSink sink, int maxLine) {
+        return new RouteParser(sink, maxLine, true);
+    }
+
+    private RouteParser(RouteSink sink, int maxLine, boolean leafLink) {
+        this.leafLink = leafLink;
+        this.accountOmitted = leafLink;
         this.sink = sink;
         this.maxLine = maxLine;
     }
@@ -62,6 +85,15 @@ public final class RouteParser {
     /** Whether lines name no account. */
     public void setAccountOmitted(boolean omitted) {
         accountOmitted = omitted;
+    }
+
+    public void setMaxContent(int bytes) {
+        maxContent = bytes;
+    }
+
+    /** Whether it holds the beginning of an operation. */
+    public boolean isInOperation() {
+        return heldLength > 0;
     }
 
     /** Lets messages and interest in; before, only what belongs to the greeting is read. */
@@ -100,7 +132,7 @@ public final class RouteParser {
 
     /** Bytes of the buffer for an operation that came in pieces. */
     public int bufferedBytes() {
-        return held.length;
+        return held.length + (tokenStart.length - FIRST_TOKENS) * 2 * Integer.BYTES;
     }
 
     private int direct(byte[] bytes, int position, int to) {
@@ -114,6 +146,9 @@ public final class RouteParser {
             }
             hold(bytes, position, to);
             return to;
+        }
+        if (leafLink && lineEnd - position > maxLine) {
+            return fail(ParseFailure.CONTROL_LINE_TOO_LONG, to);
         }
         int needed = line(bytes, position, lineEnd);
         if (failed || needed == 0) {
@@ -180,7 +215,7 @@ public final class RouteParser {
 
     private static boolean mayBegin(byte first) {
         return switch (first) {
-            case 'R', 'H', 'P', 'I', 'C', '-', '+' -> true;
+            case 'R', 'L', 'H', 'P', 'I', 'C', '-', '+' -> true;
             default -> false;
         };
     }
@@ -226,27 +261,24 @@ public final class RouteParser {
         }
         int verb = tokenStart[0];
         int verbLength = tokenEnd[0] - verb;
-        switch (bytes[verb]) {
-            case 'R' -> {
-                if (is(bytes, verb, verbLength, "RMSG")) {
-                    return message(bytes, start, lineEnd, false);
-                }
-                if (is(bytes, verb, verbLength, "RS+")) {
-                    interest(bytes, true);
-                } else if (is(bytes, verb, verbLength, "RS-")) {
-                    interest(bytes, false);
-                } else {
-                    failLine();
-                }
+        byte first = bytes[verb];
+        tagged = first == 'L' && !leafLink ? 1 : 0;
+        if (first == 'L' || (first == 'R' && !leafLink)) {
+            if (is(bytes, verb + 1, verbLength - 1, "MSG")) {
+                return message(bytes, start, lineEnd, false);
             }
-            case 'H' -> {
-                if (is(bytes, verb, verbLength, "HMSG")) {
-                    return message(bytes, start, lineEnd, true);
-                }
-                failLine();
+            if (tagged == 1 && is(bytes, verb, verbLength, "LHMSG")) {
+                return message(bytes, start, lineEnd, true);
             }
-            default -> rare(bytes, verb, verbLength, lineEnd);
+            boolean wanted = is(bytes, verb + 1, verbLength - 1, "S+");
+            if (wanted || is(bytes, verb + 1, verbLength - 1, "S-")) {
+                interest(bytes, wanted);
+                return 0;
+            }
+        } else if (is(bytes, verb, verbLength, "HMSG")) {
+            return message(bytes, start, lineEnd, true);
         }
+        rare(bytes, verb, verbLength, lineEnd);
         return 0;
     }
 
@@ -285,7 +317,7 @@ public final class RouteParser {
     }
 
     private void interest(byte[] bytes, boolean wanted) {
-        int base = accountOmitted ? 1 : 2;
+        int base = subjectToken();
         int least = base + 1;
         int most = base + (wanted ? 3 : 2);
         if (!open || tokens < least || tokens > most || (wanted && tokens == base + 2)) {
@@ -301,7 +333,12 @@ public final class RouteParser {
                 return;
             }
         }
-        sink.onInterest(accountOmitted ? null : text(bytes, 1), text(bytes, base), queue, weight);
+        sink.onInterest(
+                tagged == 0 ? null : text(bytes, 1),
+                accountOmitted ? null : text(bytes, base - 1),
+                text(bytes, base),
+                queue,
+                weight);
     }
 
     private String text(byte[] bytes, int token) {
@@ -318,12 +355,19 @@ public final class RouteParser {
         }
         totalLength = size(bytes, tokens - 1);
         headerLength = withHeaders ? size(bytes, tokens - 2) : 0;
-        if (totalLength < 0 || headerLength < 0 || headerLength > totalLength || totalLength > MAX_CONTENT) {
+        if (totalLength < 0 || headerLength < 0 || headerLength > totalLength) {
             failArguments();
             return 0;
         }
+        if (totalLength > maxContent) {
+            fail(leafLink ? ParseFailure.PAYLOAD_TOO_LARGE : ParseFailure.MALFORMED_ARGUMENTS, 0);
+            return 0;
+        }
         contentStart = lineEnd;
-        tail = middle <= 1 && isCanonical(bytes, subject + 1, lineEnd) ? tokenStart[subject + 1] : -1;
+        // An empty header block is sent on as none, so its size must not be.
+        tail = middle <= 1 && withHeaders == (headerLength > 0) && isCanonical(bytes, subject + 1, lineEnd)
+                ? tokenStart[subject + 1]
+                : -1;
         if (!middle(bytes, subject + 1, middle)) {
             failArguments();
             return 0;
@@ -339,7 +383,7 @@ public final class RouteParser {
         firstQueue = 0;
         int at = first;
         int left = count;
-        if (left >= 2 && isMark(bytes, at, '=')) {
+        if (left >= 2 && !leafLink && isMark(bytes, at, '=')) {
             shown = at + 1;
             at += 2;
             left -= 2;
@@ -418,28 +462,46 @@ public final class RouteParser {
 
     // The message at hand.
 
+    @Override
+    public byte[] keepMessage(byte[] bytes) {
+        byte[] kept = Arrays.copyOfRange(bytes, lineOffset(), contentStart + totalLength + 2);
+        line(kept, 0, scan(kept, 0, kept.length));
+        return kept;
+    }
+
     /** Where its line begins, with the verb. */
     public int lineOffset() {
         return tokenStart[0];
     }
 
     private int subjectToken() {
-        return accountOmitted ? 1 : 2;
+        return tagged + (accountOmitted ? 1 : 2);
+    }
+
+    public int clusterOffset() {
+        return tokenStart[1];
+    }
+
+    /** 0 when the message came by no leaf link. */
+    public int clusterLength() {
+        return tagged == 0 ? 0 : tokenEnd[1] - tokenStart[1];
     }
 
     public int accountOffset() {
-        return tokenStart[1];
+        return tokenStart[1 + tagged];
     }
 
     /** 0 on a route that carries one account only. */
     public int accountLength() {
-        return accountOmitted ? 0 : tokenEnd[1] - tokenStart[1];
+        return accountOmitted ? 0 : tokenEnd[1 + tagged] - tokenStart[1 + tagged];
     }
 
+    @Override
     public int subjectOffset() {
         return tokenStart[subjectToken()];
     }
 
+    @Override
     public int subjectLength() {
         return tokenEnd[subjectToken()] - tokenStart[subjectToken()];
     }
@@ -484,7 +546,7 @@ public final class RouteParser {
         return headerLength;
     }
 
-    /** Header block and payload together. */
+    @Override
     public int contentLength() {
         return totalLength;
     }

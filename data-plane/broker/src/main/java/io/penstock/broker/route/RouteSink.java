@@ -19,10 +19,11 @@ public interface RouteSink {
      * The other side wants messages, or no longer.
      *
      * @param weight members of the queue group, 1 without one, 0 when they are no longer wanted
+     * @param leafCluster the cluster behind a leaf link that the interest comes from, or null
      * @param account null on a route that carries one account only
      * @param queue null for none
      */
-    void onInterest(String account, String pattern, String queue, int weight);
+    void onInterest(String leafCluster, String account, String pattern, String queue, int weight);
 
     /** A message; its parts are asked of the parser. */
     void onMessage(RouteParser message, byte[] bytes);

@@ -11,6 +11,13 @@ public final class AccountLane {
     public long inBytes;
     public long outMessages;
     public long outBytes;
+    /** The same of leaf links, which the four above leave out. */
+    public long leafInMessages;
+
+    public long leafInBytes;
+    public long leafOutMessages;
+    public long leafOutBytes;
+
     long lookups;
     long misses;
     long fanoutMax;

@@ -18,14 +18,18 @@ final class DeliveryPlan {
     private static final Hop[] NO_HOPS = {};
     private static final Group[] NO_GROUPS = {};
     private static final Node[] NO_NODES = {};
-    static final DeliveryPlan NOWHERE = new DeliveryPlan(NO_HOPS, NO_GROUPS, NO_NODES);
+    static final DeliveryPlan NOWHERE = new DeliveryPlan(NO_HOPS, NO_GROUPS, NO_NODES, LeafPlan.NO_LINKS);
 
     final Hop[] plain;
     final Group[] groups;
     /** Other nodes that want it for themselves or for a queue group. */
     final Node[] nodes;
 
-    private DeliveryPlan(Hop[] plain, Group[] groups, Node[] nodes) {
+    /** Leaf links of this node that want it. */
+    final LeafPlan.Link[] links;
+
+    private DeliveryPlan(Hop[] plain, Group[] groups, Node[] nodes, LeafPlan.Link[] links) {
+        this.links = links;
         this.plain = plain;
         this.groups = groups;
         this.nodes = nodes;
@@ -33,9 +37,9 @@ final class DeliveryPlan {
 
     /** The subscriptions and servers that it names. */
     int receivers() {
-        int count = plain.length + nodes.length;
+        int count = plain.length + nodes.length + links.length;
         for (Group group : groups) {
-            count += 1 + group.here.length;
+            count += 1 + group.here.length + group.behindLeaves.length;
         }
         return count;
     }
@@ -43,6 +47,12 @@ final class DeliveryPlan {
     /** Heap bytes of the subjects that it has rewritten, and of the names of its queue groups. */
     long rewrittenBytes() {
         long bytes = rewrittenBytes(plain);
+        for (LeafPlan.Link link : links) {
+            bytes += 48
+                    + (link.subject() == null
+                            ? link.cluster().length
+                            : link.subject().length());
+        }
         for (Group group : groups) {
             bytes += group.name.length + rewrittenBytes(group.here);
         }
@@ -68,8 +78,9 @@ final class DeliveryPlan {
      * Another node.
      *
      * @param plain whether it gets every message, and not only those of which a queue group's member is there
+     * @param onlyFor the cluster behind a leaf link that all its plain interest comes from, or null
      */
-    record Node(RemoteServer server, boolean plain) {}
+    record Node(RemoteServer server, boolean plain, byte[] onlyFor) {}
 
     /** A queue group: members here, and other nodes with members. */
     static final class Group {
@@ -80,7 +91,11 @@ final class DeliveryPlan {
         /** Members there, summed up to and with each. */
         final int[] weights;
 
-        Group(byte[] name, Hop[] here, int[] elsewhere, int[] weights) {
+        /** Members behind leaf links, which are chosen when the cluster has none of its own. */
+        final LeafPlan.Member[] behindLeaves;
+
+        Group(byte[] name, Hop[] here, int[] elsewhere, int[] weights, LeafPlan.Member[] behindLeaves) {
+            this.behindLeaves = behindLeaves;
             this.name = name;
             this.here = here;
             this.elsewhere = elsewhere;
@@ -99,7 +114,8 @@ final class DeliveryPlan {
         }
         if (match.plain().length == 1 && match.queues().length == 0 && takesAsItIs(account, match.plain()[0])) {
             // An answer on its way to an inbox: each has a subject of its own, so no cache spares this.
-            return new DeliveryPlan(new Hop[] {new Hop(match.plain()[0], null)}, NO_GROUPS, NO_NODES);
+            return new DeliveryPlan(
+                    new Hop[] {new Hop(match.plain()[0], null)}, NO_GROUPS, NO_NODES, LeafPlan.NO_LINKS);
         }
         String subject = new String(bytes, offset, length, StandardCharsets.ISO_8859_1);
         Builder builder = new Builder(account, subject);
@@ -115,7 +131,11 @@ final class DeliveryPlan {
     }
 
     private static boolean takesAsItIs(RoutingAccount account, SubscriptionEntry sub) {
-        return sub.account() == account && !sub.isRemote() && sub.original().filter() == null && sub.rewrite() == null;
+        return sub.account() == account
+                && !sub.isRemote()
+                && !(sub.target() instanceof SubscriptionTarget.Leaf)
+                && sub.original().filter() == null
+                && sub.rewrite() == null;
     }
 
     /** Sorts subscriptions out. Groups of one name are one group, whatever their members' patterns. */
@@ -123,10 +143,12 @@ final class DeliveryPlan {
         private final RoutingAccount account;
         private final String subject;
         private final List<Hop> plain = new ArrayList<>(4);
-        private final List<RemoteServer> servers = new ArrayList<>(2);
-        private final List<Boolean> wantsAll = new ArrayList<>(2);
+        private final List<Node> nodes = new ArrayList<>(2);
         private final Map<String, List<Hop>> here = new LinkedHashMap<>();
         private final Map<String, int[]> elsewhere = new LinkedHashMap<>();
+
+        /** Null until a subscription concerns a leaf link. */
+        private LeafPlan leaves;
 
         Builder(RoutingAccount account, String subject) {
             this.account = account;
@@ -138,10 +160,26 @@ final class DeliveryPlan {
                 return;
             }
             if (sub.target() instanceof SubscriptionTarget.Remote remote) {
-                wantsAll.set(place(remote.server()), true);
-                return;
+                wantAll(place(remote.server()), remote.leafCluster());
+            } else if (sub.target() instanceof SubscriptionTarget.Leaf leaf) {
+                leaves().add(sub, leaf.link(), subject);
+            } else {
+                plain.add(hop(sub));
             }
-            plain.add(hop(sub));
+        }
+
+        private void wantAll(int place, String leafCluster) {
+            Node before = nodes.get(place);
+            byte[] cluster = leafCluster == null ? null : leafCluster.getBytes(StandardCharsets.ISO_8859_1);
+            boolean only = !before.plain() || Arrays.equals(cluster, before.onlyFor());
+            nodes.set(place, new Node(before.server(), true, only ? cluster : null));
+        }
+
+        private LeafPlan leaves() {
+            if (leaves == null) {
+                leaves = new LeafPlan();
+            }
+            return leaves;
         }
 
         void member(SubscriptionEntry sub) {
@@ -150,10 +188,18 @@ final class DeliveryPlan {
             }
             if (sub.target() instanceof SubscriptionTarget.Remote remote) {
                 int place = place(remote.server());
+                if (remote.leafCluster() != null) {
+                    leaves().addRouted(sub, place);
+                    return;
+                }
                 int[] weights = elsewhere.getOrDefault(sub.queue(), new int[0]);
                 int[] wider = Arrays.copyOf(weights, Math.max(weights.length, place + 1));
-                wider[place] += sub.weight();
+                wider[place] = Math.min(wider[place] + sub.weight(), LeafInterest.MAX_WEIGHT);
                 elsewhere.put(sub.queue(), wider);
+                return;
+            }
+            if (sub.target() instanceof SubscriptionTarget.Leaf leaf) {
+                leaves().add(sub, leaf.link(), subject);
                 return;
             }
             here.computeIfAbsent(sub.queue(), key -> new ArrayList<>(4)).add(hop(sub));
@@ -183,24 +229,20 @@ final class DeliveryPlan {
         /** One place a node, even while two connections to it are there at once. */
         private int place(RemoteServer server) {
             String node = server.serverName();
-            for (int i = 0; i < servers.size(); i++) {
-                if (servers.get(i).serverName().equals(node)) {
-                    if (!server.isClosing()) {
-                        servers.set(i, server);
+            for (int i = 0; i < nodes.size(); i++) {
+                Node known = nodes.get(i);
+                if (known.server().serverName().equals(node)) {
+                    if (!server.isClosing() && known.server() != server) {
+                        nodes.set(i, new Node(server, known.plain(), known.onlyFor()));
                     }
                     return i;
                 }
             }
-            servers.add(server);
-            wantsAll.add(false);
-            return servers.size() - 1;
+            nodes.add(new Node(server, false, null));
+            return nodes.size() - 1;
         }
 
         DeliveryPlan build() {
-            Node[] nodes = servers.isEmpty() ? NO_NODES : new Node[servers.size()];
-            for (int i = 0; i < nodes.length; i++) {
-                nodes[i] = new Node(servers.get(i), wantsAll.get(i));
-            }
             List<Group> groups = new ArrayList<>(here.size());
             here.forEach((name, hops) -> groups.add(group(name, hops, elsewhere.get(name))));
             elsewhere.forEach((name, weights) -> {
@@ -208,10 +250,21 @@ final class DeliveryPlan {
                     groups.add(group(name, List.of(), weights));
                 }
             });
-            return new DeliveryPlan(plain.toArray(NO_HOPS), groups.toArray(NO_GROUPS), nodes);
+            if (leaves != null) {
+                for (String name : leaves.groups()) {
+                    if (!here.containsKey(name) && !elsewhere.containsKey(name)) {
+                        groups.add(group(name, List.of(), null));
+                    }
+                }
+            }
+            return new DeliveryPlan(
+                    plain.toArray(NO_HOPS),
+                    groups.toArray(NO_GROUPS),
+                    nodes.toArray(NO_NODES),
+                    leaves == null ? LeafPlan.NO_LINKS : leaves.links());
         }
 
-        private static Group group(String name, List<Hop> hops, int[] byNode) {
+        private Group group(String name, List<Hop> hops, int[] byNode) {
             int count = 0;
             for (int i = 0; byNode != null && i < byNode.length; i++) {
                 count += byNode[i] > 0 ? 1 : 0;
@@ -228,7 +281,12 @@ final class DeliveryPlan {
                     at++;
                 }
             }
-            return new Group(name.getBytes(StandardCharsets.ISO_8859_1), hops.toArray(NO_HOPS), places, sums);
+            return new Group(
+                    name.getBytes(StandardCharsets.ISO_8859_1),
+                    hops.toArray(NO_HOPS),
+                    places,
+                    sums,
+                    leaves == null ? LeafPlan.NO_MEMBERS : leaves.members(name));
         }
     }
 }

@@ -29,6 +29,9 @@ public final class Envelope implements RoutedMessage {
     /** What receivers are shown instead of the subject that it is routed by; empty for that subject. */
     private final Slice shown = new Slice();
 
+    /** The cluster behind the leaf link by which it entered this account; empty for other messages. */
+    private final Slice leafCluster = new Slice();
+
     private RoutingAccount account;
     private Origin source;
     private int subjectHash;
@@ -59,6 +62,7 @@ public final class Envelope implements RoutedMessage {
         broken = false;
         shown.clear();
         queues.clear();
+        leafCluster.clear();
     }
 
     /** Sets a subject that a parser has read and hashed. */
@@ -113,6 +117,7 @@ public final class Envelope implements RoutedMessage {
         subjectHash = from.subjectHash;
         subjectText = from.subjectText;
         shown.set(from.shown);
+        leafCluster.set(from.leafCluster);
         reply.set(from.reply);
         content.set(from.content);
     }
@@ -127,13 +132,33 @@ public final class Envelope implements RoutedMessage {
         return source;
     }
 
-    /** The socket of the client that published it, or null. */
+    /** The socket of the client or leaf node that published it, or null. */
     public SocketConnection publisherSocket() {
-        return source instanceof Origin.Client client ? client.socket() : null;
+        return source instanceof Origin.Client client
+                ? client.socket()
+                : source instanceof Origin.Leaf leaf ? leaf.socket() : null;
     }
 
     boolean isRemote() {
         return source instanceof Origin.Remote;
+    }
+
+    /** Whether only the queue groups in {@link #queues} get it. */
+    boolean namesQueues() {
+        return isRemote() || (source instanceof Origin.Leaf && !forwarded);
+    }
+
+    /** False for a message from a hub, which sends a copy to each node of a spoke that wants one. */
+    boolean crossesRoutes() {
+        return forwarded || !(source instanceof Origin.Leaf leaf && leaf.link().isSpoke());
+    }
+
+    boolean cameFrom(byte[] cluster) {
+        return leafCluster.length() == cluster.length && leafCluster.startsWith(cluster);
+    }
+
+    public Slice leafCluster() {
+        return leafCluster;
     }
 
     /** The subject that it is routed by. */
@@ -238,6 +263,7 @@ public final class Envelope implements RoutedMessage {
     public MessageOrigin origin() {
         return switch (source) {
             case Origin.Client client -> client.client().origin();
+            case Origin.Leaf leaf -> leaf.link().origin();
             case Origin.Internal internal -> internal.describe();
             case Origin.Remote remote -> {
                 MessageOrigin server = asInternal(remote).describe();
@@ -269,7 +295,9 @@ public final class Envelope implements RoutedMessage {
 
     @Override
     public Connection connection() {
-        return source instanceof Origin.Client client ? client.client() : null;
+        return source instanceof Origin.Client client
+                ? client.client()
+                : source instanceof Origin.Leaf leaf ? leaf.link() : null;
     }
 
     @Override
@@ -296,6 +324,7 @@ public final class Envelope implements RoutedMessage {
             next.copy(this);
             next.account = (RoutingAccount) to;
             next.forwarded = true;
+            next.leafCluster.clear();
             if (!keepsShown) {
                 next.shown.clear();
             }

@@ -50,6 +50,9 @@ public final class InterestGraph {
     /** Written under {@link #lock}. */
     private volatile int clientSubscriptions;
 
+    /** Null until the account has a leaf link. Written under {@link #lock}. */
+    private volatile LeafInterest leaves;
+
     /** @param announcer null on a node that stands alone */
     public InterestGraph(String account, AccountMemory memory, int lanes, InterestAnnouncer announcer) {
         this.memory = memory;
@@ -159,12 +162,42 @@ public final class InterestGraph {
         if (sub.isRemote()) {
             remoteSubscriptions.add(added ? 1 : -1);
         } else if (announcer != null && sub.isPropagated()) {
-            Interest told = new Interest(account, sub.pattern(), sub.queue());
-            if (added ? interest.add(told) : interest.remove(told)) {
+            Interest told = new Interest(account, sub.pattern(), sub.queue(), sub.leafCluster());
+            if (interest.change(told, added ? sub.units() : -sub.units())) {
                 announcer.interestChanged(told);
             }
         }
+        countForLeaves(sub);
         watches.changed(sub.pattern());
+    }
+
+    private void countForLeaves(SubscriptionEntry sub) {
+        LeafInterest counted = leaves;
+        if (counted != null) {
+            counted.update(sub);
+        }
+    }
+
+    /** The interest as leaf links are told it. The first call counts all subscriptions. */
+    public LeafInterest leafInterest() {
+        LeafInterest known = leaves;
+        return known != null ? known : countAll();
+    }
+
+    private LeafInterest countAll() {
+        synchronized (lock) {
+            if (leaves == null) {
+                leaves = new LeafInterest(memory.subscriptions());
+                List<SubscriptionEntry> all = new ArrayList<>();
+                tree.forEach(all::add);
+                all.forEach(leaves::update);
+            }
+            return leaves;
+        }
+    }
+
+    public boolean hasHadLeaves() {
+        return leaves != null;
     }
 
     /** Adds a shadow of a subscription of this graph to the graph of {@code exporter}. */
@@ -196,8 +229,9 @@ public final class InterestGraph {
         }
     }
 
-    void invalidate(String pattern) {
-        tree.invalidate(pattern);
+    void reweighed(SubscriptionEntry sub) {
+        tree.invalidate(sub.pattern());
+        countForLeaves(sub);
     }
 
     /** What other nodes are told this one wants. */
@@ -246,6 +280,13 @@ public final class InterestGraph {
     public boolean hasSubscription(String subject) {
         SubjectTree.Match<SubscriptionEntry> match = tree.match(subject);
         return names(match.plain(), subject) || Arrays.stream(match.queues()).anyMatch(queue -> names(queue, subject));
+    }
+
+    /** Whether anybody but this connection has a plain subscription that matches and differs at most in its last token. */
+    public boolean hasOtherSubscriber(String subject, Connection but) {
+        String prefix = subject.substring(0, subject.lastIndexOf('.') + 1);
+        return Arrays.stream(tree.match(subject).plain())
+                .anyMatch(sub -> sub.pattern().startsWith(prefix) && !but.equals(sub.connection()));
     }
 
     private static boolean names(SubscriptionEntry[] subs, String subject) {

@@ -5,22 +5,36 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /** How many subscriptions of this node stand behind each pattern and queue group of one account. All threads. */
 public final class LocalInterest {
-    private final ConcurrentHashMap<Interest, Integer> counts = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<Interest, Long> counts = new ConcurrentHashMap<>();
 
-    /** Whether other nodes must be told: the first of a pattern, or any member of a group. */
-    public boolean add(Interest interest) {
-        return counts.merge(interest, 1, Integer::sum) == 1 || interest.queue() != null;
+    /** The counts of all clusters behind leaf links together, by untagged interest. */
+    private final ConcurrentHashMap<Interest, Long> behindLeaves = new ConcurrentHashMap<>();
+
+    /** Adds or removes subscribers. True when other nodes must be told: the first or last of a pattern, or a group's member. */
+    boolean change(Interest interest, long units) {
+        if (interest.leafCluster() != null) {
+            behindLeaves.merge(interest.untagged(), units, LocalInterest::sum);
+        }
+        Long count = counts.merge(interest, units, LocalInterest::sum);
+        return count == null || count == units || interest.queue() != null;
     }
 
-    public boolean remove(Interest interest) {
-        Integer left = counts.computeIfPresent(interest, (key, count) -> count == 1 ? null : count - 1);
-        return left == null || interest.queue() != null;
+    private static Long sum(long a, long b) {
+        return a + b == 0 ? null : a + b;
     }
 
     /** What others are told: 0 for nobody, 1 for any number without a group, the members of a group. */
     public int weight(Interest interest) {
-        Integer count = counts.get(interest);
-        return count == null ? 0 : interest.queue() == null ? 1 : count;
+        return weight(interest, counts.getOrDefault(interest, 0L));
+    }
+
+    /** The same of untagged interest, with all that is behind leaf links. */
+    public int totalWeight(Interest interest) {
+        return weight(interest, counts.getOrDefault(interest, 0L) + behindLeaves.getOrDefault(interest, 0L));
+    }
+
+    private static int weight(Interest interest, long count) {
+        return Math.clamp(count, 0, interest.queue() == null ? 1 : LeafInterest.MAX_WEIGHT);
     }
 
     public Set<Interest> all() {

@@ -40,6 +40,7 @@ public final class ManagementSubjects {
                 handler.scope() != SubscriptionTarget.Scope.IMPORTS
                         && !handler.function().leavesAccount();
             case SubscriptionTarget.Remote _ -> true;
+            case SubscriptionTarget.Leaf _ -> false;
         };
     }
 

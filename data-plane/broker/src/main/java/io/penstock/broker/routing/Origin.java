@@ -10,6 +10,9 @@ public sealed interface Origin {
     /** A client of this node published the message. */
     record Client(ClientEndpoint client, SocketConnection socket) implements Origin {}
 
+    /** A server at the other end of a leaf link sent the message, and has chosen the queue groups that get it. */
+    record Leaf(LeafEndpoint link, SocketConnection socket) implements Origin {}
+
     /** The server itself published the message, or carried it over from a remote server into another account. */
     record Internal(ConnectionKind kind, String account) implements Origin {
 

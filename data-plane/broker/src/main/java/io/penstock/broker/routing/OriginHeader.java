@@ -72,6 +72,10 @@ final class OriginHeader {
         return HeaderBlock.with(headers, NAME, info.toString());
     }
 
+    static byte[] removeFrom(byte[] headers) {
+        return HeaderBlock.first(headers, NAME) == null ? headers : HeaderBlock.with(headers, NAME, null);
+    }
+
     private static PublishRights rights(JsonNode rights) {
         return new PublishRights(
                 rights.path("needs_allow").asBoolean(true), texts(rights.path("allow")), texts(rights.path("deny")));

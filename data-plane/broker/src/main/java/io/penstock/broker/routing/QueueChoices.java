@@ -12,6 +12,15 @@ public final class QueueChoices {
         count = 0;
     }
 
+    int size() {
+        return count;
+    }
+
+    /** Forgets all but the first choices. */
+    void truncate(int kept) {
+        count = kept;
+    }
+
     void add(int place, byte[] queue) {
         if (count == places.length) {
             places = Arrays.copyOf(places, count * 2);

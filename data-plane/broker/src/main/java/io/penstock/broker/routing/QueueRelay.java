@@ -27,14 +27,18 @@ public final class QueueRelay {
     int passOn(Envelope message, DeliveryPlan plan, DeliveryPlan.Group group) {
         int place = draw(message, plan, group);
         if (place < 0) {
+            place = findBehindLeaves(message, plan, group);
+        }
+        if (place < 0) {
             return 0;
         }
         QueueChoices choices = message.choices();
+        int earlier = choices.size();
         choices.add(place, group.name);
         message.queues().keepRelayMarks(choices, place);
         choices.add(place, ownMark);
         boolean sent = plan.nodes[place].server().deliver(lane, message, place);
-        choices.clear();
+        choices.truncate(earlier);
         return sent ? 1 : 0;
     }
 
@@ -44,8 +48,7 @@ public final class QueueRelay {
         int total = 0;
         for (int i = 0; i < group.elsewhere.length; i++) {
             RemoteServer candidate = plan.nodes[group.elsewhere[i]].server();
-            // A node of an older release would give the message to its other subscribers a second time.
-            if (!candidate.relaysQueues() || message.queues().contains(mark(candidate.serverName()))) {
+            if (!mayRelay(message, candidate)) {
                 continue;
             }
             int members = group.weights[i] - (i == 0 ? 0 : group.weights[i - 1]);
@@ -55,6 +58,22 @@ public final class QueueRelay {
             }
         }
         return drawn;
+    }
+
+    private static int findBehindLeaves(Envelope message, DeliveryPlan plan, DeliveryPlan.Group group) {
+        for (LeafPlan.Member member : group.behindLeaves) {
+            if (member.place() >= 0
+                    && LeafRouter.mayRoute(message, member.cluster())
+                    && mayRelay(message, plan.nodes[member.place()].server())) {
+                return member.place();
+            }
+        }
+        return -1;
+    }
+
+    private static boolean mayRelay(Envelope message, RemoteServer candidate) {
+        // A node of an older release would give the message to its other subscribers a second time.
+        return candidate.relaysQueues() && !message.queues().contains(mark(candidate.serverName()));
     }
 
     private static byte[] mark(String node) {

@@ -18,12 +18,14 @@ public final class Router {
 
     private final Lane lane;
     private final QueueRelay relay;
+    private final LeafRouter leaves;
     private final Envelope[] envelopes = new Envelope[MAX_DEPTH];
     private int depth;
 
     Router(Lane lane, String serverName) {
         this.lane = lane;
         this.relay = new QueueRelay(lane, serverName);
+        this.leaves = new LeafRouter(lane);
     }
 
     /** An envelope for one more message, or null when messages cause messages too deeply. */
@@ -67,21 +69,29 @@ public final class Router {
         for (DeliveryPlan.Group group : plan.groups) {
             receivers += deliverToGroup(message, plan, group);
         }
+        if (plan.links.length > 0) {
+            receivers += leaves.deliver(message, plan);
+        }
         return plan.nodes.length == 0 ? receivers : receivers + deliverToServers(message, plan);
     }
 
     private int deliverToGroup(Envelope message, DeliveryPlan plan, DeliveryPlan.Group group) {
-        if (message.isRemote() && !message.queues().contains(group.name)) {
+        if (message.namesQueues() && !message.queues().contains(group.name)) {
             return 0;
         }
         int reached = group.here.length == 0 ? 0 : deliverToOne(message, group.here);
-        if (reached == 0 && group.elsewhere.length > 0) {
-            if (message.isRemote()) {
-                return relay.passOn(message, plan, group);
-            }
-            message.choices().add(place(group), group.name);
+        return reached > 0 ? reached : chooseElsewhere(message, plan, group);
+    }
+
+    /** Members on other nodes come before those behind leaf links. Only a relay reaches anybody at once. */
+    private int chooseElsewhere(Envelope message, DeliveryPlan plan, DeliveryPlan.Group group) {
+        boolean routed = !message.isRemote() && message.crossesRoutes();
+        int place = routed && group.elsewhere.length > 0 ? place(group) : leaves.draw(message, plan, group, routed);
+        if (place != LeafRouter.NOBODY) {
+            message.choices().add(place, group.name);
+            return 0;
         }
-        return reached;
+        return message.isRemote() ? relay.passOn(message, plan, group) : 0;
     }
 
     /** Draws a server in proportion to its members. */
@@ -95,6 +105,9 @@ public final class Router {
     }
 
     private int deliverToServers(Envelope message, DeliveryPlan plan) {
+        if (!message.crossesRoutes()) {
+            return 0;
+        }
         // Everybody here has it already. Headers of the server's own messages may be a client's, as in a republish.
         if (!message.isRemote()
                 && (message.connection() != null || message.headersLength() > 0)
@@ -105,12 +118,16 @@ public final class Router {
         for (int i = 0; i < plan.nodes.length; i++) {
             DeliveryPlan.Node node = plan.nodes[i];
             if (node.server().takesFrom(message.source())
-                    && (node.plain() || message.choices().length(i) > 0)
+                    && (wantsAll(node, message) || message.choices().length(i) > 0)
                     && node.server().deliver(lane, message, i)) {
                 reached++;
             }
         }
         return reached;
+    }
+
+    private static boolean wantsAll(DeliveryPlan.Node node, Envelope message) {
+        return node.plain() && (node.onlyFor() == null || LeafRouter.mayRoute(message, node.onlyFor()));
     }
 
     private int deliverToOne(Envelope message, DeliveryPlan.Hop[] group) {
@@ -130,7 +147,7 @@ public final class Router {
         if (message.isHidden() && !ManagementSubjects.mayReceive(sub)) {
             return 0;
         }
-        // A plan names remote servers apart from its hops.
+        // A plan names remote servers and leaf links apart from its hops.
         return sub.target() instanceof SubscriptionTarget.Client client
                 ? deliverToClient(message, hop, client)
                 : deliverToHandler(message, hop, (SubscriptionTarget.Handler) sub.target());

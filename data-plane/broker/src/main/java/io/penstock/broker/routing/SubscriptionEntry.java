@@ -51,6 +51,9 @@ public final class SubscriptionEntry implements Subscription {
     /** Members of the queue group on the other node. */
     private volatile int weight;
 
+    /** What {@link LeafInterest} has counted for it; guarded by that. */
+    int countedForLeaves;
+
     /** Deliveries by the connection's own loop; written by that loop alone. */
     private long deliveredLocally;
 
@@ -134,6 +137,9 @@ public final class SubscriptionEntry implements Subscription {
 
     /** Whether interest listeners are told of it. */
     boolean isReported() {
+        if (target instanceof SubscriptionTarget.Leaf) {
+            return !isShadow() && !pattern.startsWith(LeafInterest.LOOP_PREFIX);
+        }
         return !isShadow()
                 && (target instanceof SubscriptionTarget.Client || hasScope(SubscriptionTarget.Scope.IMPORTS));
     }
@@ -145,7 +151,28 @@ public final class SubscriptionEntry implements Subscription {
 
     /** Whether other nodes are told of it. */
     boolean isPropagated() {
-        return !isRemote() && !hasScope(SubscriptionTarget.Scope.NODE);
+        return !isRemote()
+                && !hasScope(SubscriptionTarget.Scope.NODE)
+                && !(target instanceof SubscriptionTarget.Leaf leaf
+                        && leaf.link().isSpoke());
+    }
+
+    /** The cluster behind a leaf link that it comes from, or null. A shadow belongs to this node. */
+    String leafCluster() {
+        if (target instanceof SubscriptionTarget.Leaf leaf) {
+            return isShadow() ? null : leaf.link().peerCluster();
+        }
+        return target instanceof SubscriptionTarget.Remote remote ? remote.leafCluster() : null;
+    }
+
+    /** The subscribers that it stands for. */
+    int units() {
+        return queue == null ? 1 : Math.clamp(original.weight, 1, LeafInterest.MAX_WEIGHT);
+    }
+
+    /** Sets the members of the queue group behind a leaf link, before it is in a graph. */
+    public void setWeight(int members) {
+        weight = members;
     }
 
     public int weight() {
@@ -155,7 +182,7 @@ public final class SubscriptionEntry implements Subscription {
     /** Sets the members of the queue group on the other node, 1 without a group. */
     public void reweigh(int members) {
         weight = members;
-        account.graph().invalidate(pattern);
+        account.graph().reweighed(this);
     }
 
     boolean isShadow() {
@@ -217,7 +244,9 @@ public final class SubscriptionEntry implements Subscription {
 
     @Override
     public Connection connection() {
-        return target instanceof SubscriptionTarget.Client client ? client.client() : null;
+        return target instanceof SubscriptionTarget.Client client
+                ? client.client()
+                : target instanceof SubscriptionTarget.Leaf leaf ? leaf.link() : null;
     }
 
     @Override

@@ -26,8 +26,15 @@ public sealed interface SubscriptionTarget {
     /** A function of this server. */
     record Handler(MessageTarget function, Scope scope) implements SubscriptionTarget {}
 
-    /** Another server that has subscribers. */
-    record Remote(RemoteServer server) implements SubscriptionTarget {}
+    /**
+     * Another server that has subscribers.
+     *
+     * @param leafCluster the cluster behind one of its leaf links if the subscribers are there, else null
+     */
+    record Remote(RemoteServer server, String leafCluster) implements SubscriptionTarget {}
+
+    /** The server at the other end of a leaf link. */
+    record Leaf(LeafEndpoint link) implements SubscriptionTarget {}
 
     /** Which messages a handler receives. */
     enum Scope {

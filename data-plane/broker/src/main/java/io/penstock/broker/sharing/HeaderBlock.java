@@ -23,9 +23,9 @@ public final class HeaderBlock {
         return null;
     }
 
-    /** The block with one header set, whatever it said under that name before. */
+    /** The block with one header set, whatever it said under that name before; a null value removes the header. */
     public static byte[] with(byte[] block, String name, String value) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream(block.length + name.length() + value.length() + 16);
+        ByteArrayOutputStream out = new ByteArrayOutputStream(block.length + name.length() + 128);
         String[] lines = lines(block);
         append(out, lines.length > 0 && !lines[0].isEmpty() ? lines[0] + END : VERSION_LINE);
         for (int i = 1; i < lines.length; i++) {
@@ -33,9 +33,12 @@ public final class HeaderBlock {
                 append(out, lines[i] + END);
             }
         }
-        append(out, name + ": ");
-        out.writeBytes(value.getBytes(StandardCharsets.UTF_8));
-        append(out, END + END);
+        if (value != null) {
+            append(out, name + ": ");
+            out.writeBytes(value.getBytes(StandardCharsets.UTF_8));
+            append(out, END);
+        }
+        append(out, END);
         return out.toByteArray();
     }
 

@@ -1,6 +1,7 @@
 package io.penstock.broker.sharing;
 
 import io.penstock.broker.Account;
+import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.MessageTarget;
 import io.penstock.broker.RoutedMessage;
 import io.penstock.broker.Subscription;
@@ -58,7 +59,7 @@ final class ServiceImport implements MessageTarget, Wiring {
 
     @Override
     public int deliver(RoutedMessage message) {
-        String subject = spec.path().toRemote(message.subject());
+        String subject = spec.path().toRemote(message.route());
         String mapped = exporter.mappings().map(subject, ThreadLocalRandom.current()::nextInt);
         if (mapped == null) {
             return 0;
@@ -66,7 +67,7 @@ final class ServiceImport implements MessageTarget, Wiring {
         LatencyTracker.Measurement measurement = latency == null ? null : latency.begin(message, spec.share());
         byte[] headers = requestInfo.addTo(message, spec.share(), exporter.isSystem());
         String reply = message.reply();
-        if (reply == null || reply.isEmpty() || reply.startsWith(ACK_PREFIX)) {
+        if (reply == null || reply.isEmpty() || (reply.startsWith(ACK_PREFIX) && !isFromLeaf(message))) {
             if (measurement != null) {
                 latency.failed(measurement, Outcome.BAD_REQUEST);
             }
@@ -81,6 +82,11 @@ final class ServiceImport implements MessageTarget, Wiring {
             latency.failed(measurement, Outcome.UNAVAILABLE);
         }
         return reached;
+    }
+
+    /** A leaf node can name any reply subject, and must not have the responder acknowledge the exporter's messages. */
+    private static boolean isFromLeaf(RoutedMessage message) {
+        return message.connection() != null && message.connection().kind() == ConnectionKind.LEAF;
     }
 
     @Override

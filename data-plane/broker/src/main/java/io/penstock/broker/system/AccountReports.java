@@ -94,7 +94,7 @@ public final class AccountReports {
         detail.put("expired", loaded != null && loaded.isExpired(clock.instant()));
         detail.put("complete", imports.stream().noneMatch(one -> one.resolution() instanceof Resolution.Missing));
         detail.put("jetstream_enabled", account.jetStream() != null);
-        detail.put("leafnode_connections", 0);
+        detail.put("leafnode_connections", account.leafNodeCount());
         detail.put("client_connections", account.connectionCount());
         detail.put("subscriptions", account.subscriptionCount());
         putRateLimits(detail, account);
@@ -253,25 +253,26 @@ public final class AccountReports {
         node.put("acc", account.name());
         Json.putPresent(node, "name", account.publicName());
         node.put("conns", account.connectionCount());
-        node.put("leafnodes", 0);
-        node.put("total_conns", account.connectionCount());
+        node.put("leafnodes", account.leafNodeCount());
+        node.put("total_conns", account.connectionCount() + account.leafNodeCount());
         int management = account.managementConnectionCount();
         if (management > 0) {
             node.put("management_conns", management);
         }
         node.put("num_subscriptions", account.subscriptionCount());
-        node.set("sent", perLink(traffic.outMessages(), traffic.outBytes()));
-        node.set("received", perLink(traffic.inMessages(), traffic.inBytes()));
+        TrafficStats leaves = account.leafTraffic();
+        node.set("sent", perLink(traffic.outMessages(), traffic.outBytes(), leaves.outMessages(), leaves.outBytes()));
+        node.set("received", perLink(traffic.inMessages(), traffic.inBytes(), leaves.inMessages(), leaves.inBytes()));
         node.put("slow_consumers", traffic.slowConsumers());
         return node;
     }
 
-    // Links to other servers do not exist here, so everything came from and went to clients.
-    private static ObjectNode perLink(long messages, long bytes) {
-        ObjectNode node = Json.counters(messages, bytes);
+    // The traffic of routes is not counted by account.
+    private static ObjectNode perLink(long messages, long bytes, long leafMessages, long leafBytes) {
+        ObjectNode node = Json.counters(messages + leafMessages, bytes + leafBytes);
         node.set("gateways", Json.counters(0, 0));
         node.set("routes", Json.counters(0, 0));
-        node.set("leafs", Json.counters(0, 0));
+        node.set("leafs", Json.counters(leafMessages, leafBytes));
         return node;
     }
 

@@ -42,7 +42,8 @@ final class ServerStats {
     ObjectNode statsz() {
         BrokerStats stats = broker.stats();
         TrafficStats traffic = stats.traffic();
-        TrafficStats all = traffic.plus(stats.routes().traffic());
+        TrafficStats all =
+                traffic.plus(stats.routes().traffic()).plus(stats.leaves().traffic());
         ObjectNode body = Json.object();
         Json.putTime(body, "start", stats.started());
         body.put("mem", residentBytes());
@@ -58,14 +59,21 @@ final class ServerStats {
         body.set("received_from_clients", Json.counters(traffic.inMessages(), traffic.inBytes()));
         long slow = stats.slowConsumersPending() + stats.slowConsumersDeadline();
         long slowRoutes = stats.routes().traffic().slowConsumers();
-        body.put("slow_consumers", slow + slowRoutes);
-        if (slow + slowRoutes > 0) {
-            body.set("slow_consumer_stats", perKind(slow, slowRoutes));
+        long slowLeaves = stats.leaves().traffic().slowConsumers();
+        body.put("slow_consumers", slow + slowRoutes + slowLeaves);
+        if (slow + slowRoutes + slowLeaves > 0) {
+            body.set("slow_consumer_stats", perKind(slow, slowRoutes, slowLeaves));
         }
         long staleRoutes = stats.routes().stale();
-        if (stats.staleConnections() + staleRoutes > 0) {
-            body.put("stale_connections", stats.staleConnections() + staleRoutes);
-            body.set("stale_connection_stats", perKind(stats.staleConnections(), staleRoutes));
+        long stale = stats.staleConnections() + staleRoutes + stats.leaves().stale();
+        if (stale > 0) {
+            body.put("stale_connections", stale);
+            body.set(
+                    "stale_connection_stats",
+                    perKind(
+                            stats.staleConnections(),
+                            staleRoutes,
+                            stats.leaves().stale()));
         }
         if (stats.stalledClients() > 0) {
             body.put("stalled_clients", stats.stalledClients());
@@ -99,12 +107,12 @@ final class ServerStats {
         }
     }
 
-    private static ObjectNode perKind(long clients, long routes) {
+    private static ObjectNode perKind(long clients, long routes, long leaves) {
         return Json.object()
                 .put("clients", clients)
                 .put("routes", routes)
                 .put("gateways", 0)
-                .put("leafs", 0);
+                .put("leafs", leaves);
     }
 
     private synchronized double processorPercent() {

@@ -214,7 +214,7 @@ final class SystemEvents implements BrokerEvents {
     /** Called every half minute, so that a listener that came late learns the numbers too. */
     void publishAllConnections() {
         for (Account account : broker.accounts().accounts()) {
-            boolean any = account.connectionCount() > 0;
+            boolean any = account.connectionCount() + account.leafNodeCount() > 0;
             // The end of the last connection is told once more, should the first word of it have been lost.
             boolean had = any ? told.add(account.name()) : told.remove(account.name());
             if (any || had) {

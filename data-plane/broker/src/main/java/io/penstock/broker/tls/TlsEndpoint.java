@@ -40,18 +40,27 @@ public final class TlsEndpoint {
 
     /** @throws IllegalArgumentException naming the file that cannot be used */
     public TlsEndpoint(TlsOptions options, X509TrustManager trust) {
-        if (options.certificates().isEmpty()) {
+        this(options, trust, true);
+    }
+
+    /** For connections that this server opens, which need no certificate of its own. */
+    public static TlsEndpoint forDialling(TlsOptions options) {
+        return new TlsEndpoint(options, Authorities.of(options.caFile()), false);
+    }
+
+    private TlsEndpoint(TlsOptions options, X509TrustManager trust, boolean needsCertificate) {
+        if (needsCertificate && options.certificates().isEmpty()) {
             throw new IllegalArgumentException("tls needs at least one certificate and key (cert_file, key_file)");
         }
         List<CertifiedKey> read =
                 options.certificates().stream().map(CertifiedKey::read).toList();
         this.options = options;
-        this.keys = new CertificateChooser(read);
+        this.keys = read.isEmpty() ? null : new CertificateChooser(read);
         this.cipherSuites = CipherSuites.offered(options.cipherSuites());
         this.groups = groups(options, read);
         try {
             this.context = SSLContext.getInstance("TLS");
-            context.init(new KeyManager[] {keys}, new TrustManager[] {trust}, null);
+            context.init(keys == null ? new KeyManager[0] : new KeyManager[] {keys}, new TrustManager[] {trust}, null);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("TLS is not available", e);
         }

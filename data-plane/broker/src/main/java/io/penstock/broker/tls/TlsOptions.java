@@ -72,6 +72,22 @@ public record TlsOptions(
     /** A certificate chain and its key. */
     public record Certificate(Path certFile, Path keyFile) {}
 
+    /** For dialling without a certificate, trusting the system's authorities. */
+    public static TlsOptions anonymous() {
+        return new TlsOptions(
+                List.of(),
+                null,
+                false,
+                false,
+                List.of(),
+                List.of(),
+                DEFAULT_TIMEOUT,
+                Set.of(),
+                false,
+                Duration.ZERO,
+                0);
+    }
+
     /** One certificate, nothing asked of clients. */
     public static TlsOptions of(Path certFile, Path keyFile) {
         return new TlsOptions(

@@ -32,6 +32,9 @@ public final class OutboundQueue {
     /** Transfers whose buffers the channel still has. */
     private final ArrayDeque<Transfer> written = new ArrayDeque<>(4);
 
+    /** Operations that go out before all that waits; null until there is one. */
+    private ArrayDeque<byte[]> urgent;
+
     private ChannelHandlerContext context;
     private long waitingBytes;
     private long passedToChannel;
@@ -129,10 +132,39 @@ public final class OutboundQueue {
 
     /** Adds whole operations that are no message, ahead of what the lanes have not handed over yet. */
     public void add(byte[] bytes) {
+        add(wrap(bytes));
+    }
+
+    private Transfer wrap(byte[] bytes) {
         Transfer transfer = new Transfer(connection);
         transfer.add(Unpooled.wrappedBuffer(bytes));
         transfer.charge(bytes.length);
-        add(transfer);
+        return transfer;
+    }
+
+    /** Sends a constant operation before all that the channel has not been given. One array waits only once. */
+    public void addUrgent(byte[] operation) {
+        if (urgent == null) {
+            urgent = new ArrayDeque<>(2);
+        }
+        if (urgent.stream().noneMatch(other -> other == operation)) {
+            urgent.add(operation);
+            scheduleFlush();
+        }
+    }
+
+    private void takeUrgent() {
+        while (!urgent.isEmpty()) {
+            Transfer transfer = wrap(urgent.pollLast());
+            waiting.addFirst(transfer);
+            waitingBytes += transfer.size();
+        }
+    }
+
+    /** A number that changes whenever the socket takes bytes. */
+    public long progress() {
+        ChannelOutboundBuffer buffer = context.channel().unsafe().outboundBuffer();
+        return passedToChannel - inChannel() + (buffer == null ? 0 : buffer.currentProgress());
     }
 
     /** Takes over a transfer; it goes out at the next flush. */
@@ -144,6 +176,10 @@ public final class OutboundQueue {
         waiting.add(transfer);
         waitingBytes += transfer.size();
         queued.lazySet(queued.get() + transfer.size());
+        scheduleFlush();
+    }
+
+    private void scheduleFlush() {
         if (!unsent) {
             unsent = true;
             connection.lane.addUnsent(connection);
@@ -163,6 +199,9 @@ public final class OutboundQueue {
         }
         flushing = true;
         Channel channel = context.channel();
+        if (urgent != null && channel.isWritable()) {
+            takeUrgent();
+        }
         long until = passedToChannel + TURN_BYTES;
         try {
             while (!waiting.isEmpty() && channel.isWritable() && passedToChannel < until) {
@@ -249,7 +288,7 @@ public final class OutboundQueue {
         WriteDeadline.Verdict verdict =
                 deadline.judge(now, passedToChannel - inChannel, passedToChannel, connection.writeDeadlineNanos());
         if (verdict == WriteDeadline.Verdict.IN_TIME
-                || (verdict == WriteDeadline.Verdict.SLOW && connection.bearsSlow())) {
+                || (verdict == WriteDeadline.Verdict.SLOW ? connection.bearsSlow() : connection.bearsStuck())) {
             return true;
         }
         connection.cutOff(ClosedReason.SLOW_CONSUMER_WRITE_DEADLINE);

@@ -206,6 +206,13 @@ public final class Outbox {
         connection.accept(lane, full);
     }
 
+    /** Between two messages: ends the transfer if it has this many bytes, so that urgent operations can follow it. */
+    public void passFrom(int bytes) {
+        if (length + copied >= bytes || (transfer != null && transfer.size() >= bytes)) {
+            handOver();
+        }
+    }
+
     /** Ends the batch. */
     void handOver() {
         if (length > 0) {

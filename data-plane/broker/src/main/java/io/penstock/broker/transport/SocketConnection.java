@@ -104,6 +104,11 @@ public abstract class SocketConnection {
         return false;
     }
 
+    /** It took nothing within the write deadline: whether it stays. */
+    public boolean bearsStuck() {
+        return false;
+    }
+
     /** Messages were handed over for it; on the thread of that lane. */
     protected void countOutput(Lane from, int messages, long bytes) {}
 

@@ -11,7 +11,8 @@ import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.netty.util.ReferenceCountUtil;
 import io.penstock.broker.ClosedReason;
-import io.penstock.broker.client.ClientConnection;
+import io.penstock.broker.ConnectionKind;
+import io.penstock.broker.client.AccountConnection;
 import io.penstock.broker.context.NodeState;
 import io.penstock.broker.transport.ErrorText;
 import io.penstock.broker.transport.InputHandler;
@@ -37,7 +38,7 @@ public final class WebSocketFraming extends ChannelDuplexHandler implements WebS
     /** Compressed bytes that are read at once; they may grow a thousandfold. */
     private static final int COMPRESSED_STEP = 512;
 
-    private final ClientConnection connection;
+    private final AccountConnection connection;
     private final NodeState node;
     private final int maxFrame;
     private final WebSocketReader reader;
@@ -64,7 +65,7 @@ public final class WebSocketFraming extends ChannelDuplexHandler implements WebS
     private String closeText;
 
     /** @param maxFrame payload bytes of one outbound frame */
-    WebSocketFraming(ClientConnection connection, NodeState node, int maxFrame, boolean masked, boolean compressed) {
+    WebSocketFraming(AccountConnection connection, NodeState node, int maxFrame, boolean masked, boolean compressed) {
         this.connection = connection;
         this.node = node;
         this.mayCompress = compressed;
@@ -145,7 +146,7 @@ public final class WebSocketFraming extends ChannelDuplexHandler implements WebS
             connection.log("a compressed message cannot be read: {}", e.getMessage());
             end(ClosedReason.READ_ERROR);
         }
-        if (last && connection.session.isConnected()) {
+        if (last && connection.isConnected()) {
             inflated = 0;
         }
     }
@@ -153,7 +154,9 @@ public final class WebSocketFraming extends ChannelDuplexHandler implements WebS
     private boolean passInflated(ByteBuf bytes) {
         inflated += bytes.readableBytes();
         long payload = node.options().maxPayload();
-        long most = connection.session.isConnected() ? PAYLOADS_PER_MESSAGE * payload : payload + LOGIN_BYTES;
+        // A server puts all that waits into one message.
+        long batch = connection.kind() == ConnectionKind.LEAF ? MAX_INFLATED : PAYLOADS_PER_MESSAGE * payload;
+        long most = connection.isConnected() ? batch : payload + LOGIN_BYTES;
         if (inflated > Math.min(most, MAX_INFLATED)) {
             reader.stop();
             connection.close(ClosedReason.MAX_PAYLOAD_EXCEEDED, ErrorText.PAYLOAD);

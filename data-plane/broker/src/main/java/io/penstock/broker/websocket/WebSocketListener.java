@@ -16,23 +16,19 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.netty.handler.codec.http.websocketx.WebSocket13FrameEncoder;
-import io.netty.handler.codec.http.websocketx.extensions.WebSocketExtensionData;
-import io.netty.handler.codec.http.websocketx.extensions.WebSocketExtensionFilter;
-import io.netty.handler.codec.http.websocketx.extensions.WebSocketExtensionFilterProvider;
-import io.netty.handler.codec.http.websocketx.extensions.WebSocketServerExtension;
-import io.netty.handler.codec.http.websocketx.extensions.compression.PerMessageDeflateServerExtensionHandshaker;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.NetUtil;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.ConnectionInfo;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.ConnectionType;
+import io.penstock.broker.client.AccountConnection;
 import io.penstock.broker.client.ClientConnection;
 import io.penstock.broker.client.ClientContext;
 import io.penstock.broker.client.ClientInput;
 import io.penstock.broker.client.CookieCredentials;
 import io.penstock.broker.client.TlsStart;
+import io.penstock.broker.leafnode.Leaves;
 import io.penstock.broker.options.WebSocketOptions;
 import io.penstock.broker.transport.ChannelSettings;
 import io.penstock.broker.transport.LoopLane;
@@ -43,24 +39,18 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Takes WebSocket connections of clients into the broker. On the connections' loops. */
+/** Takes WebSocket connections of clients and leaf nodes into the broker. On the connections' loops. */
 public final class WebSocketListener {
     private static final Logger LOG = LoggerFactory.getLogger(WebSocketListener.class);
-    private static final String DEFLATE = "permessage-deflate";
-    private static final String DEFLATE_ANSWER =
-            "permessage-deflate; server_no_context_takeover; client_no_context_takeover";
-    /** Smaller messages are not worth compressing. */
-    private static final int COMPRESSED_FROM = 65;
-
-    private static final int MAX_FRAME = 64 * 1024 * 1024;
-    private static final String NO_MASKING = "Nats-No-Masking";
-
     private final ClientContext shared;
+    private final Leaves leaves;
 
-    public WebSocketListener(ClientContext shared) {
+    public WebSocketListener(ClientContext shared, Leaves leaves) {
+        this.leaves = leaves;
         this.shared = shared;
     }
 
@@ -123,6 +113,10 @@ public final class WebSocketListener {
             if (refusal != null) {
                 return refusal;
             }
+            if (WebSocketUpgrade.isForLeaf(request) && shared.options().leaves().listener() == null) {
+                return new WebSocketUpgrade.Refusal(
+                        HttpResponseStatus.NOT_FOUND, "leaf node connections need a leafnodes port");
+            }
             client = options.trustedProxies()
                     .client(peer.getAddress(), request.headers().getAll(WebSocketUpgrade.FORWARDED_FOR));
             return client != null
@@ -149,7 +143,7 @@ public final class WebSocketListener {
         private void upgrade(ChannelHandlerContext context) {
             HttpHeaders headers = request.headers();
             boolean compressed = options.compression() && WebSocketUpgrade.offersCompression(headers);
-            boolean masked = !"true".equals(headers.get(NO_MASKING));
+            boolean masked = !"true".equals(headers.get(WebSocketPipeline.NO_MASKING));
             FullHttpResponse response = new DefaultFullHttpResponse(
                     HttpVersion.HTTP_1_1, HttpResponseStatus.SWITCHING_PROTOCOLS, Unpooled.EMPTY_BUFFER);
             response.headers()
@@ -159,10 +153,10 @@ public final class WebSocketListener {
                             "Sec-WebSocket-Accept",
                             WebSocketUpgrade.accept(headers.get(HttpHeaderNames.SEC_WEBSOCKET_KEY)));
             if (compressed) {
-                response.headers().set("Sec-WebSocket-Extensions", DEFLATE_ANSWER);
+                response.headers().set("Sec-WebSocket-Extensions", WebSocketPipeline.DEFLATE_TERMS);
             }
             if (!masked) {
-                response.headers().set(NO_MASKING, "true");
+                response.headers().set(WebSocketPipeline.NO_MASKING, "true");
             }
             options.headers().forEach((name, value) -> response.headers().set(name, value));
             var _ = context.writeAndFlush(response);
@@ -170,6 +164,36 @@ public final class WebSocketListener {
         }
 
         private void begin(Channel channel, HttpHeaders headers, boolean masked, boolean compressed) {
+            ChannelPipeline pipeline = channel.pipeline();
+            boolean leaf = WebSocketUpgrade.isForLeaf(request);
+            // The scheduled time-out keeps this handler, and with it the request, for a while.
+            request = null;
+            pipeline.remove(this);
+            HttpServerCodec http = pipeline.get(HttpServerCodec.class);
+            http.removeOutboundHandler();
+            boolean browser = headers.get(HttpHeaderNames.USER_AGENT, "").startsWith("Mozilla/");
+            Consumer<AccountConnection> framing = connection -> {
+                WebSocketPipeline.install(
+                        connection,
+                        shared.node(),
+                        browser ? WebSocketFraming.BROWSER_FRAME : WebSocketPipeline.MAX_FRAME,
+                        masked ? WebSocketPipeline.Masking.INBOUND : WebSocketPipeline.Masking.NONE,
+                        compressed);
+                if (tls != null && !tls.isPinned(connection.info().peerCertificates())) {
+                    connection.log("the client's certificate is not pinned: {}", "pinned_certs");
+                    connection.close(ClosedReason.TLS_HANDSHAKE_FAILURE);
+                }
+            };
+            if (leaf) {
+                leaves.acceptWebSocket(channel, lane, client.getHostAddress(), framing);
+            } else {
+                beginClient(channel, headers, framing);
+            }
+            // Last: what the codec has read beyond the request goes to the handlers that stand behind it now.
+            pipeline.remove(http);
+        }
+
+        private void beginClient(Channel channel, HttpHeaders headers, Consumer<AccountConnection> framing) {
             ChannelPipeline pipeline = channel.pipeline();
             ClientConnection connection = new ClientConnection(shared, lane, channel, describe(pipeline));
             if (client.equals(peer.getAddress())) {
@@ -181,34 +205,11 @@ public final class WebSocketListener {
                     cookie(cookies, options.userCookie()),
                     cookie(cookies, options.passCookie()),
                     cookie(cookies, options.tokenCookie())));
-            pipeline.addLast("ws-encoder", new WebSocket13FrameEncoder(false));
-            if (compressed) {
-                pipeline.addLast("ws-deflate", deflate().newExtensionEncoder());
-            }
-            boolean browser = headers.get(HttpHeaderNames.USER_AGENT, "").startsWith("Mozilla/");
-            WebSocketFraming framing = new WebSocketFraming(
-                    connection,
-                    shared.node(),
-                    browser ? WebSocketFraming.BROWSER_FRAME : MAX_FRAME,
-                    masked,
-                    compressed);
-            pipeline.addLast("framing", framing);
             pipeline.addLast("client", new ClientInput(connection));
-            connection.input().setDecoder(framing);
-            connection.setFarewell(framing::writeClose);
-            // The scheduled time-out keeps this handler, and with it the request, for a while.
-            request = null;
-            pipeline.remove(this);
-            HttpServerCodec http = pipeline.get(HttpServerCodec.class);
-            http.removeOutboundHandler();
-            if (tls != null && !tls.isPinned(connection.info().peerCertificates())) {
-                connection.log("the client's certificate is not pinned: {}", "pinned_certs");
-                connection.close(ClosedReason.TLS_HANDSHAKE_FAILURE);
-            } else if (shared.clients().admit(connection)) {
+            framing.accept(connection);
+            if (!connection.isClosed() && shared.clients().admit(connection)) {
                 connection.session.start();
             }
-            // Last: what the codec has read beyond the request goes to the handlers that stand behind it now.
-            pipeline.remove(http);
         }
 
         private ConnectionInfo describe(ChannelPipeline pipeline) {
@@ -228,23 +229,6 @@ public final class WebSocketListener {
                     ? info
                     : TlsStart.encrypted(
                             info, pipeline.get(SslHandler.class).engine().getSession());
-        }
-
-        private static WebSocketServerExtension deflate() {
-            WebSocketExtensionFilterProvider filters = new WebSocketExtensionFilterProvider() {
-                @Override
-                public WebSocketExtensionFilter encoderFilter() {
-                    return frame -> frame.content().readableBytes() < COMPRESSED_FROM;
-                }
-
-                @Override
-                public WebSocketExtensionFilter decoderFilter() {
-                    return WebSocketExtensionFilter.NEVER_SKIP;
-                }
-            };
-            return new PerMessageDeflateServerExtensionHandshaker(6, false, 15, true, true, 15, 8, filters, MAX_FRAME)
-                    .handshakeExtension(new WebSocketExtensionData(
-                            DEFLATE, Map.of("server_no_context_takeover", "", "client_no_context_takeover", "")));
         }
 
         private static String cookie(Map<String, String> cookies, String name) {

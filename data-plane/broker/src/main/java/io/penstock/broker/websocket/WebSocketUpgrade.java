@@ -20,6 +20,7 @@ import java.util.Map;
 
 /** The rules of a WebSocket upgrade request. Pure. */
 final class WebSocketUpgrade {
+    static final String LEAF_PATH = "/leafnode";
     static final String FORWARDED_FOR = "X-Forwarded-For";
 
     /** Bytes of the request line and all headers together. */
@@ -28,7 +29,7 @@ final class WebSocketUpgrade {
     private static final Refusal TOO_LARGE = new Refusal(
             HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE, "the request is larger than " + MAX_REQUEST + " bytes");
     private static final String MAGIC = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
-    private static final int KEY_BYTES = 16;
+    static final int KEY_BYTES = 16;
 
     private WebSocketUpgrade() {}
 
@@ -44,9 +45,8 @@ final class WebSocketUpgrade {
             return TOO_LARGE;
         }
         HttpHeaders headers = request.headers();
-        String path = request.uri().split("\\?", 2)[0];
-        if (path.endsWith("/mqtt") || path.endsWith("/leafnode")) {
-            return new Refusal(HttpResponseStatus.NOT_FOUND, "MQTT and leaf node connections are not available");
+        if (path(request).endsWith("/mqtt")) {
+            return new Refusal(HttpResponseStatus.NOT_FOUND, "MQTT connections are not available");
         }
         if (!request.method().equals(HttpMethod.GET)) {
             return new Refusal(HttpResponseStatus.METHOD_NOT_ALLOWED, "request method must be GET");
@@ -69,6 +69,14 @@ final class WebSocketUpgrade {
         }
         String origin = originProblem(headers, options, tls);
         return origin == null ? null : new Refusal(HttpResponseStatus.FORBIDDEN, "origin not allowed: " + origin);
+    }
+
+    static boolean isForLeaf(HttpRequest request) {
+        return path(request).endsWith(LEAF_PATH);
+    }
+
+    private static String path(HttpRequest request) {
+        return request.uri().split("\\?", 2)[0];
     }
 
     private static Refusal unreadable(Throwable cause) {

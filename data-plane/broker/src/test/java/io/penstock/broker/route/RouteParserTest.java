@@ -75,7 +75,7 @@ class RouteParserTest {
         }
 
         @Override
-        public void onInterest(String account, String pattern, String queue, int weight) {
+        public void onInterest(String leafCluster, String account, String pattern, String queue, int weight) {
             all.add(account + " " + pattern + " " + queue + " " + weight);
         }
 

@@ -8,7 +8,7 @@ public final class S2Exception extends IOException {
     @Serial
     private static final long serialVersionUID = 1L;
 
-    S2Exception(String message) {
+    public S2Exception(String message) {
         super(message);
     }
 }

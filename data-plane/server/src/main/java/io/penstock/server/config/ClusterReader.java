@@ -157,19 +157,11 @@ final class ClusterReader extends BlockReader {
             case "connect_backoff" -> draft.connectBackoff = Values.flag(value);
             case "pool_size" -> draft.poolSize = Values.small(key, value);
             case "accounts" -> draft.accounts.addAll(Values.texts(value));
-            case "compression" -> compression(key, value);
+            case "compression" -> compression(value);
             case "ping_interval" -> draft.pingInterval = Values.duration(key, value, problems);
             case "ping_max" -> draft.pingMax = Values.small(key, value);
             case "write_deadline" -> draft.writeDeadline = Values.duration(key, value, problems);
-            case "write_timeout" -> {
-                switch (Values.lower(Values.text(value))) {
-                    case "default", "retry" -> draft.retryWrites = true;
-                    case "close" -> draft.retryWrites = false;
-                    default ->
-                        throw new ConfigException(
-                                value.position(), "write_timeout must be 'default', 'close' or 'retry'");
-                }
-            }
+            case "write_timeout" -> draft.retryWrites = retriesWrites(value);
             default -> {
                 return false;
             }
@@ -203,18 +195,6 @@ final class ClusterReader extends BlockReader {
         return new RoutePermissions(
                 SubjectPermission.ofUtf8(read.publishAllow(), read.publishDeny()),
                 SubjectPermission.ofUtf8(read.subscribeAllow(), read.subscribeDeny()));
-    }
-
-    private void thresholds(String key, ConfigValue value) throws ConfigException {
-        List<Duration> limits = new ArrayList<>();
-        for (ConfigValue item : Values.items(key, value)) {
-            limits.add(Values.duration(key, item, problems));
-        }
-        try {
-            draft.thresholds = limits.isEmpty() ? RoundTripThresholds.DEFAULT : new RoundTripThresholds(limits);
-        } catch (IllegalArgumentException e) {
-            throw new ConfigException(value.position(), e.getMessage());
-        }
     }
 
     private void routes(ConfigValue value) throws ConfigException {
@@ -253,30 +233,20 @@ final class ClusterReader extends BlockReader {
         }
     }
 
-    private void compression(String key, ConfigValue value) throws ConfigException {
-        if (value instanceof ConfigValue.Flag flag) {
-            draft.compression = flag.value() ? CompressionMode.FAST : CompressionMode.OFF;
-            return;
-        }
-        if (value instanceof ConfigValue.Block block) {
-            for (Map.Entry<String, ConfigValue> entry : block.entries().entrySet()) {
-                switch (Values.lower(entry.getKey())) {
-                    case "mode" -> compression(key, entry.getValue());
-                    case "thresholds", "rtt", "rtts", "rtt_thresholds" -> thresholds(entry.getKey(), entry.getValue());
-                    default -> problems.unknown(entry.getKey(), entry.getValue());
-                }
-            }
-            return;
-        }
-        draft.compression = switch (Values.lower(Values.text(value))) {
-            case "off", "disabled", "false", "not supported" -> CompressionMode.OFF;
-            case "accept" -> CompressionMode.ACCEPT;
-            case "on", "enabled", "true", "s2_fast", "fast" -> CompressionMode.FAST;
-            case "s2_auto", "auto" -> CompressionMode.AUTO;
-            case "s2_better", "better" -> CompressionMode.BETTER;
-            case "s2_best", "best" -> CompressionMode.BEST;
+    private void compression(ConfigValue value) throws ConfigException {
+        CompressionReader reader = new CompressionReader(problems, draft.compression, CompressionMode.FAST);
+        reader.read(value);
+        draft.compression = reader.mode;
+        draft.thresholds = reader.thresholds;
+    }
+
+    /** Reads {@code write_timeout} of routes or leaf links. */
+    static boolean retriesWrites(ConfigValue value) throws ConfigException {
+        return switch (Values.lower(Values.text(value))) {
+            case "default", "retry" -> true;
+            case "close" -> false;
             default ->
-                throw new ConfigException(value.position(), "unknown compression mode \"" + Values.text(value) + "\"");
+                throw new ConfigException(value.position(), "write_timeout must be 'default', 'close' or 'retry'");
         };
     }
 

@@ -131,7 +131,8 @@ final class JetStreamReader extends BlockReader {
                         + "; leave it out to go by the cores");
     }
 
-    private static String domain(ConfigValue value) throws ConfigException {
+    /** Null for an empty name. */
+    static String domain(ConfigValue value) throws ConfigException {
         String domain = Values.text(value);
         for (int i = 0; i < domain.length(); i++) {
             if (" .*>\t".indexOf(domain.charAt(i)) >= 0) {

@@ -31,6 +31,7 @@ final class OptionsDraft {
     final Map<String, Boolean> featureFlags = new LinkedHashMap<>();
     String clusterName;
     final ClusterReader.Draft cluster = new ClusterReader.Draft();
+    final LeafReader.Draft leaves = new LeafReader.Draft();
 
     String host;
     int port;
@@ -153,6 +154,7 @@ final class OptionsDraft {
                 .jetStream(jetStream)
                 .cluster(cluster.build(
                         listenHost, orDefault(pingInterval, Duration.ofMinutes(2)), orDefault(pingMax, 2)))
+                .leaves(leaves.build())
                 .tags(tags)
                 .metadata(metadata)
                 .headers(!noHeaders)

@@ -28,6 +28,7 @@ final class OptionsValidator {
         validator.cluster();
         validator.monitoring();
         MeteringReader.check(options, problems);
+        LeafValidator.check(options, problems);
     }
 
     private void monitoring() {

@@ -58,6 +58,9 @@ final class TlsReader extends BlockReader {
     /** Whether the block is that of routes. */
     private boolean routes;
 
+    /** Whether the block is for dialling, which needs no certificate. */
+    private boolean remote;
+
     private TlsReader(Problems problems) {
         super(problems);
     }
@@ -80,6 +83,12 @@ final class TlsReader extends BlockReader {
             problems.ignored("connection_rate_limit", value, "it limits the client listener only");
         }
         return read;
+    }
+
+    static TlsOptions readOfRemote(ConfigValue value, Problems problems) throws ConfigException {
+        TlsReader reader = new TlsReader(problems);
+        reader.remote = true;
+        return reader.block(value).options();
     }
 
     private Tls block(ConfigValue value) throws ConfigException {
@@ -310,7 +319,7 @@ final class TlsReader extends BlockReader {
         if (certificate != null) {
             pairs.add(new TlsOptions.Certificate(certificate, privateKey));
         }
-        if (pairs.isEmpty()) {
+        if (pairs.isEmpty() && !remote) {
             throw new ConfigException(position, CONTEXT + "a listener needs 'cert_file' and 'key_file'");
         }
         checkCipherSuites();

@@ -4,7 +4,6 @@ import io.penstock.server.config.syntax.ConfigException;
 import io.penstock.server.config.syntax.ConfigValue;
 import io.penstock.server.config.value.Problems;
 import io.penstock.server.config.value.Values;
-import java.util.Set;
 
 /**
  * Settings of features that this version does not have. What would be missed is refused; what a file only carries along
@@ -14,8 +13,6 @@ final class UnavailableReader {
     static final String NO_PROFILING =
             "no port is opened and /debug/pprof is not served; profile the JVM with Flight Recorder (jcmd PID JFR.start)";
 
-    private static final Set<String> LEAF_NEEDS = Set.of("remotes");
-
     private final Problems problems;
 
     UnavailableReader(Problems problems) {
@@ -24,9 +21,6 @@ final class UnavailableReader {
 
     boolean key(String key, ConfigValue value) throws ConfigException {
         switch (key) {
-            case "leaf", "leafnodes" ->
-                listenerOnly(
-                        key, value, LEAF_NEEDS, "leaf node connections are", "the leaf node listener is not opened");
             case "gateway" -> {
                 if (!Values.block(key, value).entries().isEmpty()) {
                     problems.unavailable(key, value, "gateways between clusters are");
@@ -53,11 +47,6 @@ final class UnavailableReader {
                     problems.unavailable(key, value, "trusted proxies are");
                 }
             }
-            case "default_js_domain" -> {
-                if (!Values.block(key, value).entries().isEmpty()) {
-                    problems.unavailable(key, value, "default JetStream domains of accounts are");
-                }
-            }
             case "prof_port" -> {
                 if (Values.whole(value) != 0) {
                     problems.ignored(key, value, NO_PROFILING);
@@ -70,23 +59,5 @@ final class UnavailableReader {
             }
         }
         return true;
-    }
-
-    private void listenerOnly(String key, ConfigValue value, Set<String> needs, String feature, String ignored)
-            throws ConfigException {
-        ConfigValue.Block block = Values.block(key, value);
-        if (block.entries().isEmpty()) {
-            return;
-        }
-        for (String need : needs) {
-            ConfigValue needed = block.find(need);
-            if (needed != null
-                    && !(needed instanceof ConfigValue.Items items
-                            && items.values().isEmpty())) {
-                problems.unavailable(need, needed, feature);
-                return;
-            }
-        }
-        problems.ignored(key, value, feature + " not available in this version; " + ignored);
     }
 }

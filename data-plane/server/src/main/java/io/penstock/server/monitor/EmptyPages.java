@@ -3,7 +3,7 @@ package io.penstock.server.monitor;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.server.json.Nodes;
 
-/** Pages of gateways and leaf nodes, as a server that stands alone shows them. */
+/** The page of gateways, as a server without any shows it. */
 final class EmptyPages {
     private final Source source;
 
@@ -15,13 +15,6 @@ final class EmptyPages {
         ObjectNode page = start();
         page.putObject("outbound_gateways");
         page.putObject("inbound_gateways");
-        return page;
-    }
-
-    ObjectNode leafNodes(Query query) {
-        ObjectNode page = start();
-        page.put("leafnodes", 0);
-        page.putArray("leafs");
         return page;
     }
 

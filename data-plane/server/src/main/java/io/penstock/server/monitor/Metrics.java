@@ -2,6 +2,7 @@ package io.penstock.server.monitor;
 
 import io.penstock.broker.Account;
 import io.penstock.broker.BrokerStats;
+import io.penstock.broker.LeafNodes;
 import io.penstock.broker.ServerIdentity;
 import io.penstock.broker.metering.TrafficStats;
 import io.penstock.broker.ratelimit.Rate;
@@ -86,6 +87,7 @@ final class Metrics {
         counter("penstock_route_sent_messages", "Messages sent to other nodes.", routes.outMessages());
         counter("penstock_route_sent_bytes", "Bytes sent to other nodes.", routes.outBytes());
         counter("penstock_slow_routes", "Routes closed because the other node did not read.", routes.slowConsumers());
+        leaves(stats.leaves());
         counter("penstock_stalled_producers", "Times a producer was slowed.", stats.stalledClients());
         counter("penstock_authentication_failures", "Refused connections.", stats.authenticationErrors());
     }
@@ -199,6 +201,21 @@ final class Metrics {
                 ProcessFigures.cpuTime().toNanos());
         memory.process(MemoryPlan.ofThisProcess());
         memory.broker(source.broker());
+    }
+
+    private void leaves(LeafNodes.Totals leaves) {
+        TrafficStats traffic = leaves.traffic();
+        gauge("penstock_leaf_links", "Open leaf links, accepted and dialled.", leaves.links());
+        counter("penstock_leaf_links_opened", "Leaf links that completed their handshake.", leaves.opened());
+        counter("penstock_leaf_received_messages", "Messages that came over leaf links.", traffic.inMessages());
+        counter("penstock_leaf_received_bytes", "Bytes that came over leaf links.", traffic.inBytes());
+        counter("penstock_leaf_sent_messages", "Messages sent over leaf links.", traffic.outMessages());
+        counter("penstock_leaf_sent_bytes", "Bytes sent over leaf links.", traffic.outBytes());
+        counter(
+                "penstock_slow_leaf_links",
+                "Leaf links closed because the other side did not read.",
+                traffic.slowConsumers());
+        counter("penstock_stale_leaf_links", "Leaf links closed because the other side was silent.", leaves.stale());
     }
 
     private void gauge(String name, String help, long value, String... labels) {

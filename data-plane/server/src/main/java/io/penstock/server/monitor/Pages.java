@@ -25,7 +25,7 @@ public final class Pages {
         pages.put("connz", new Connz(source));
         pages.put("routez", new Routez(source));
         pages.put("gatewayz", empty::gateways);
-        pages.put("leafz", empty::leafNodes);
+        pages.put("leafz", new Leafz(source));
         pages.put("subsz", subscriptions);
         pages.put("subscriptionsz", subscriptions);
         pages.put("accountz", query -> accountz(source.accounts(), query));

@@ -34,9 +34,12 @@ final class Varz implements Page {
         identity(page);
         listener(page, options);
         page.set("cluster", cluster(options));
-        for (String block : new String[] {"gateway", "leaf", "mqtt"}) {
-            page.putObject(block);
-        }
+        page.putObject("gateway");
+        page.set(
+                "leaf",
+                Leafz.settings(
+                        options.broker().leaves(), source.broker().leaves().address()));
+        page.putObject("mqtt");
         page.set("websocket", webSocket(options.broker().webSocket()));
         JetStreamSource jetStream = source.jetStream();
         page.set("jetstream", jetStream == null ? Nodes.object() : jetStream.varz());
@@ -168,10 +171,11 @@ final class Varz implements Page {
         TrafficStats traffic = stats.traffic();
         page.put("connections", stats.connections());
         page.put("total_connections", stats.totalConnections());
-        TrafficStats all = traffic.plus(stats.routes().traffic());
+        TrafficStats all =
+                traffic.plus(stats.routes().traffic()).plus(stats.leaves().traffic());
         page.put("routes", stats.routes().routes());
         page.put("remotes", stats.routes().nodes());
-        page.put("leafnodes", 0);
+        page.put("leafnodes", stats.leaves().links());
         page.put("in_msgs", all.inMessages());
         page.put("in_bytes", all.inBytes());
         page.put("in_client_msgs", traffic.inMessages());
@@ -184,8 +188,13 @@ final class Varz implements Page {
                 "slow_consumers",
                 stats.slowConsumersPending()
                         + stats.slowConsumersDeadline()
-                        + stats.routes().traffic().slowConsumers());
-        page.put("stale_connections", stats.staleConnections() + stats.routes().stale());
+                        + stats.routes().traffic().slowConsumers()
+                        + stats.leaves().traffic().slowConsumers());
+        page.put(
+                "stale_connections",
+                stats.staleConnections()
+                        + stats.routes().stale()
+                        + stats.leaves().stale());
         page.put("stalled_clients", stats.stalledClients());
         page.put("subscriptions", stats.subscriptions());
     }
@@ -214,25 +223,27 @@ final class Varz implements Page {
         byKind(
                 page.putObject("slow_consumer_stats"),
                 stats.slowConsumersPending() + stats.slowConsumersDeadline(),
-                stats.routes().traffic().slowConsumers());
+                stats.routes().traffic().slowConsumers(),
+                stats.leaves().traffic().slowConsumers());
         byKind(
                 page.putObject("stale_connection_stats"),
                 stats.staleConnections(),
-                stats.routes().stale());
+                stats.routes().stale(),
+                stats.leaves().stale());
         ObjectNode disk = page.putObject("disk_io_wait_stats");
         for (String name : new String[] {"waiters", "waits", "wait_time", "max_wait_time"}) {
             disk.put(name, 0);
         }
     }
 
-    private static void byKind(ObjectNode node, long clients, long routes) {
+    private static void byKind(ObjectNode node, long clients, long routes, long leaves) {
         node.put("clients", clients);
         node.put("routes", routes);
         node.put("gateways", 0);
-        node.put("leafs", 0);
+        node.put("leafs", leaves);
     }
 
-    private static double seconds(Duration duration) {
+    static double seconds(Duration duration) {
         return duration.toNanos() / NANOS;
     }
 }

@@ -206,7 +206,7 @@ class OptionsTest {
     }
 
     @Test
-    void startsWithListenersNobodyUsesAndSaysSo() throws Exception {
+    void startsWithListenersOnRandomPorts() throws Exception {
         Configuration configuration = load("""
                 port: -1
                 http: "127.0.0.1:-1"
@@ -216,11 +216,8 @@ class OptionsTest {
                 """);
 
         assertThat(configuration.options().broker().webSocket().port()).isZero();
-        assertThat(configuration.warnings())
-                .singleElement()
-                .extracting(ConfigProblem::message)
-                .asString()
-                .contains("leaf node");
+        assertThat(configuration.options().broker().leaves().listener().port()).isZero();
+        assertThat(configuration.warnings()).isEmpty();
     }
 
     @Test
@@ -234,7 +231,7 @@ class OptionsTest {
 
     @Test
     void refusesFeaturesThatWouldBeMissed() {
-        assertThatThrownBy(() -> load("leafnodes { remotes: [ { url: \"leaf://h:1\" } ] }"))
+        assertThatThrownBy(() -> load("leafnodes { remotes: [ { url: \"ws://h:1\", proxy { url: \"http://p\" } } ] }"))
                 .hasMessageContaining("not available in this version");
         assertThatThrownBy(() -> load("mqtt { port: 1883 }")).hasMessageContaining("MQTT");
         assertThatThrownBy(() -> load("gateway { name: g }")).hasMessageContaining("gateways");

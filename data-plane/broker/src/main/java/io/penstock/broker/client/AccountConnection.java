@@ -1,0 +1,99 @@
+package io.penstock.broker.client;
+
+import io.netty.channel.Channel;
+import io.penstock.broker.ClosedReason;
+import io.penstock.broker.ConnectionInfo;
+import io.penstock.broker.ConnectionKind;
+import io.penstock.broker.ConnectionType;
+import io.penstock.broker.account.BoundConnection;
+import io.penstock.broker.transport.ErrorText;
+import io.penstock.broker.transport.LoopLane;
+import io.penstock.broker.transport.SocketConnection;
+import java.util.function.Consumer;
+
+/** A socket whose peer logs in to one account: a client or a leaf node. */
+public abstract class AccountConnection extends SocketConnection implements BoundConnection {
+    private volatile ConnectionInfo info;
+    private Consumer<ClosedReason> farewell = reason -> {};
+
+    protected AccountConnection(ClientContext context, LoopLane lane, Channel channel, ConnectionInfo info) {
+        super(
+                context.routers().lanes(),
+                lane,
+                channel,
+                context.node().memory().unauthenticated(),
+                context.pingInterval(info.type()).toNanos(),
+                context.options().pingMax());
+        this.info = info;
+    }
+
+    /** Whether it is bound to its account and has not ended; on the loop. */
+    public abstract boolean isConnected();
+
+    /** Writes a debug line under the connection's label; {@code text} has one placeholder. */
+    public abstract void log(String text, Object detail);
+
+    public void setInfo(ConnectionInfo changed) {
+        info = changed;
+    }
+
+    /** Sets what writes the transport's own last frame; on the loop. */
+    public final void setFarewell(Consumer<ClosedReason> writer) {
+        farewell = writer;
+    }
+
+    @Override
+    public final void writeFarewell(ClosedReason reason) {
+        farewell.accept(reason);
+    }
+
+    @Override
+    public final boolean isReadyForPing() {
+        return isConnected() && !isClosing();
+    }
+
+    @Override
+    public final boolean isEncrypted() {
+        return info.tls();
+    }
+
+    @Override
+    public final long id() {
+        return info.id();
+    }
+
+    @Override
+    public final ConnectionKind kind() {
+        return info.kind();
+    }
+
+    @Override
+    public final ConnectionType type() {
+        return info.type();
+    }
+
+    @Override
+    public final ConnectionInfo info() {
+        return info;
+    }
+
+    @Override
+    public final boolean isClosed() {
+        return isClosing();
+    }
+
+    @Override
+    public final void sendError(String text) {
+        onLoop(() -> send(ErrorText.line(text)));
+    }
+
+    @Override
+    public final void close(ClosedReason reason) {
+        onLoop(() -> closeOnLoop(reason, null));
+    }
+
+    @Override
+    public final void close(ClosedReason reason, String error) {
+        onLoop(() -> closeOnLoop(reason, ErrorText.line(error)));
+    }
+}

@@ -1,0 +1,124 @@
+package io.penstock.broker.leafnode;
+
+import io.penstock.broker.ClosedReason;
+import io.penstock.broker.client.SubscriptionMemory;
+import io.penstock.broker.routing.LeafInterest;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Tells the other side of a link what the account wants. Changes are only marked, and their state at the moment of telling
+ * is sent. A client's subscription is told before its later messages, since marks are read before a lane's bytes are taken.
+ */
+final class LeafFeed {
+    /** The interest from before the link is told in slices of this size. */
+    private static final int TOLD_IN_A_TURN = 500;
+
+    /** Heap bytes of an entry of {@link #told}. */
+    private static final int ENTRY_BYTES = 48;
+
+    private final LeafConnection link;
+    private final SubscriptionMemory memory;
+    private final Queue<LeafInterest.Key> changed = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+
+    // The rest belongs to the link's loop.
+
+    /** nats-server counts a repeated LS+ as one more subscriber, so nothing is told twice. */
+    private final Map<LeafInterest.Key, Integer> told = new HashMap<>();
+
+    /** Null unless the link is open. */
+    private LeafInterest interest;
+
+    LeafFeed(LeafConnection link, SubscriptionMemory memory) {
+        this.link = link;
+        this.memory = memory;
+    }
+
+    /** From any thread. */
+    void mark(LeafInterest.Key key) {
+        changed.add(key);
+        if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
+            link.lane.loop.execute(this::drain);
+        }
+    }
+
+    void begin(LinkTerms terms) {
+        if (!link.isClosing()) {
+            interest = terms.account().leafInterest();
+            pass(new StringBuilder("LS+ ").append(interest.loopSubject()).append("\r\n"));
+            tellSome(interest.attach(link));
+        }
+    }
+
+    private void tellSome(Iterator<LeafInterest.Key> left) {
+        if (interest == null) {
+            return;
+        }
+        StringBuilder lines = new StringBuilder();
+        for (int i = 0; i < TOLD_IN_A_TURN && left.hasNext(); i++) {
+            tell(left.next(), lines);
+        }
+        pass(lines);
+        if (left.hasNext()) {
+            link.lane.nextTurn(() -> tellSome(left));
+        }
+    }
+
+    void drain() {
+        if (scheduled.get()) {
+            scheduled.set(false);
+        }
+        if (interest == null || changed.isEmpty()) {
+            return;
+        }
+        StringBuilder lines = new StringBuilder();
+        LeafInterest.Key key;
+        while ((key = changed.poll()) != null) {
+            tell(key, lines);
+        }
+        pass(lines);
+    }
+
+    private void tell(LeafInterest.Key key, StringBuilder lines) {
+        int weight = link.terms().rules().announces(key.pattern()) ? interest.weight(key, link) : 0;
+        Integer known = weight == 0 ? told.remove(key) : told.put(key, weight);
+        if (weight == (known == null ? 0 : known)) {
+            return;
+        }
+        if (weight == 0) {
+            memory.release(ENTRY_BYTES);
+        } else if (known == null && !memory.tryCharge(ENTRY_BYTES)) {
+            // A link that is told only a part would lose messages silently.
+            told.remove(key);
+            link.lane.loop.execute(() -> link.closeWithReason(ClosedReason.SUBSCRIPTION_MEMORY_EXCEEDED));
+            return;
+        }
+        lines.append(weight == 0 ? "LS- " : "LS+ ").append(key.pattern());
+        if (key.queue() != null) {
+            lines.append(' ').append(key.queue());
+            if (weight > 0) {
+                lines.append(' ').append(weight);
+            }
+        }
+        lines.append("\r\n");
+    }
+
+    private void pass(StringBuilder lines) {
+        if (!lines.isEmpty()) {
+            link.outbound.add(lines.toString().getBytes(StandardCharsets.ISO_8859_1));
+        }
+    }
+
+    void stop() {
+        if (interest != null) {
+            interest.detach(link);
+            interest = null;
+        }
+    }
+}

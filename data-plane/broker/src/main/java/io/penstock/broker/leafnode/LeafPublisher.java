@@ -1,0 +1,241 @@
+package io.penstock.broker.leafnode;
+
+import io.penstock.broker.ClosedReason;
+import io.penstock.broker.account.LocalAccount;
+import io.penstock.broker.client.PublishGuard;
+import io.penstock.broker.client.SubscriptionMemory;
+import io.penstock.broker.leaf.LinkRules;
+import io.penstock.broker.permission.Permissions;
+import io.penstock.broker.route.RouteParser;
+import io.penstock.broker.routing.AccountLane;
+import io.penstock.broker.routing.Envelope;
+import io.penstock.broker.routing.ManagementSubjects;
+import io.penstock.broker.routing.Origin;
+import io.penstock.broker.routing.QueueRelay;
+import io.penstock.broker.routing.Router;
+import io.penstock.broker.transport.ErrorText;
+import io.penstock.broker.transport.Slice;
+import io.penstock.protocol.SubjectMappings;
+import java.nio.charset.StandardCharsets;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/** The way of a message from the other side into the link's account. On the link's loop. */
+final class LeafPublisher {
+    private static final byte[] ACK = bytes("$JS.ACK.");
+    private static final byte[] JETSTREAM = bytes("$JS.");
+    private static final byte[] SYSTEM = bytes("$SYS.REQ.");
+    private static final byte[] RAFT = bytes("$NRG.");
+    private static final byte[] GATEWAY_REPLY = bytes("_GR_.");
+
+    /** That prefix with the hashes of a cluster and a server. */
+    private static final int GATEWAY_REPLY_BYTES = 19;
+
+    /** The dots of an acknowledgement subject before its last token; names before them may hold an {@code @}. */
+    private static final int ACK_DOTS = 8;
+
+    private static final int MAX_QUEUES = 1024;
+
+    /** Subjects of the server's own services, which act on the subject that a message shows. */
+    private static final Pattern SERVICES =
+            Pattern.compile("\\$(SYS\\.|JS\\.(ACK|FC|([^.]+\\.)?API)\\.).*", Pattern.DOTALL);
+
+    private final LeafConnection link;
+    private final RouteParser parser;
+    private final Router router;
+    private final Origin origin;
+    private final Consumer<Slice> onMapped;
+
+    private LinkTerms terms;
+    private LocalAccount account;
+    private AccountLane counters;
+    private byte[] cluster;
+    private PublishGuard guard;
+
+    /** Whether a subject that does not begin with {@code $} can be refused. */
+    private boolean guardsAll;
+
+    /** The last subject that a stored message was delivered on and that is none of {@link #SERVICES}. */
+    private byte[] deliverSubject = {};
+
+    private long messages;
+    private long bytes;
+
+    /** @param onMapped hears the new subject of each message that a mapping changes */
+    LeafPublisher(LeafConnection link, RouteParser parser, Consumer<Slice> onMapped) {
+        this.link = link;
+        this.parser = parser;
+        this.onMapped = onMapped;
+        this.router = link.context.clients().routers().of(link.lane);
+        this.origin = new Origin.Leaf(link, link);
+    }
+
+    void bind(LinkTerms agreed, SubscriptionMemory memory) {
+        terms = agreed;
+        account = agreed.account();
+        counters = account.graph().lane(link.lane);
+        link.outbound.egress.bind(counters.metered);
+        cluster = bytes(link.peerCluster());
+        Permissions inbound = agreed.rules().inbound();
+        guard = new PublishGuard(inbound, memory);
+        guardsAll = !inbound.publish().allow().isEmpty()
+                || !inbound.publish().deny().stream().allMatch(subject -> subject.startsWith("$"));
+    }
+
+    /** Publishes the message that the parser describes. */
+    void publish(byte[] input) {
+        int size = parser.contentLength();
+        messages++;
+        bytes += size;
+        counters.leafInMessages++;
+        counters.leafInBytes += size;
+        counters.metered.received(size);
+        // Routes have the same bound on a line as this link, and add an account and a cluster to it.
+        if (parser.subjectLength() + parser.replyLength()
+                        > 2L * link.context.options().maxControlLine()
+                || parser.queueCount() > MAX_QUEUES) {
+            link.fail(ClosedReason.MAX_CONTROL_LINE_EXCEEDED, ErrorText.CONTROL_LINE);
+            return;
+        }
+        Envelope message = router.begin();
+        if (message == null) {
+            return;
+        }
+        try {
+            describe(input, message);
+            if (isPermitted(message)
+                    && map(message)
+                    && readReply(message)
+                    && !isReserved(message)
+                    && !isRestricted(message)) {
+                if (message.headersLength() > 0 && !account.isSystem()) {
+                    ForeignHeaders.confine(message.content(), account.name());
+                }
+                router.route(message);
+            }
+        } finally {
+            router.end(message);
+        }
+    }
+
+    private void describe(byte[] input, Envelope message) {
+        message.open(origin, account);
+        message.leafCluster().set(cluster);
+        message.setSubject(input, parser.subjectOffset(), parser.subjectLength(), parser.subjectHash(input));
+        message.replySlice().set(input, parser.replyOffset(), parser.replyLength());
+        message.content()
+                .setParsed(
+                        input,
+                        parser.contentOffset(),
+                        parser.headerLength(),
+                        parser.contentLength(),
+                        parser.tailOffset());
+        for (int i = 0; i < parser.queueCount(); i++) {
+            link.lane.spend(1);
+            if (input[parser.queueOffset(i)] != QueueRelay.MARK) {
+                message.queues().add(input, parser.queueOffset(i), parser.queueLength(i));
+            }
+        }
+    }
+
+    /** Permissions judge the subject as it was sent, since the other side applies them too and knows no mappings. */
+    private boolean isPermitted(Envelope message) {
+        Slice subject = message.subjectSlice();
+        if ((!guardsAll && subject.at(0) != '$')
+                || guard.allows(subject.bytes(), subject.offset(), subject.length(), link.lane.now())) {
+            return true;
+        }
+        if (LinkRules.isServiceReply(message.route())) {
+            return true;
+        }
+        if (terms.accepted() && terms.rules().isViolation(message.route())) {
+            link.fail(ClosedReason.PROTOCOL_VIOLATION, ErrorText.publishDenied(message.route()));
+        }
+        return false;
+    }
+
+    private boolean map(Envelope message) {
+        SubjectMappings mappings = account.mappings();
+        if (mappings.isEmpty()) {
+            return true;
+        }
+        String mapped = mappings.map(message.route(), link.lane::random);
+        if (mapped != null && !mapped.equals(message.route())) {
+            message.setSubject(mapped);
+            onMapped.accept(message.subjectSlice());
+        }
+        return mapped != null;
+    }
+
+    /** Takes out of the reply what servers put there. False when the message is to be dropped. */
+    private boolean readReply(Envelope message) {
+        Slice reply = message.replySlice();
+        if (reply.length() > GATEWAY_REPLY_BYTES && reply.startsWith(GATEWAY_REPLY)) {
+            // Clients may not publish under this prefix, and the hub announces the plain subject too.
+            reply.set(reply.bytes(), reply.offset() + GATEWAY_REPLY_BYTES, reply.length() - GATEWAY_REPLY_BYTES);
+            message.content().dropTail();
+        }
+        int at = reply.startsWith(ACK) ? storedSubjectAt(reply) : -1;
+        if (at < 0) {
+            return true;
+        }
+        message.shownSlice().set(reply.bytes(), reply.offset() + at + 1, reply.length() - at - 1);
+        reply.set(reply.bytes(), reply.offset(), at);
+        message.content().dropTail();
+        return mayDeliverOn(message);
+    }
+
+    private static int storedSubjectAt(Slice reply) {
+        int dots = 0;
+        for (int i = 0; i < reply.length(); i++) {
+            if (reply.at(i) == '.') {
+                dots++;
+            } else if (reply.at(i) == '@' && dots >= ACK_DOTS) {
+                return i;
+            }
+        }
+        return -1;
+    }
+
+    private boolean mayDeliverOn(Envelope message) {
+        Slice subject = message.subjectSlice();
+        if (subject.at(0) != '$' || (subject.length() == deliverSubject.length && subject.startsWith(deliverSubject))) {
+            return true;
+        }
+        if (SERVICES.matcher(message.route()).matches()) {
+            return false;
+        }
+        deliverSubject = subject.toArray();
+        return true;
+    }
+
+    private boolean isReserved(Envelope message) {
+        return ManagementSubjects.isInbox(message.subjectSlice())
+                || ManagementSubjects.isInbox(message.replySlice())
+                || message.subjectSlice().startsWith(RAFT);
+    }
+
+    /** The link stays and gets no error, since it also carries what the restriction allows. */
+    private boolean isRestricted(Envelope message) {
+        Slice subject = message.subjectSlice();
+        if (!account.restriction().stopsPublishing() || subject.startsWith(JETSTREAM) || subject.startsWith(SYSTEM)) {
+            return false;
+        }
+        if (!message.replySlice().isEmpty() && account.jetStream() != null) {
+            link.context.clients().jetStream().publishRestricted(account, message.route(), message.reply());
+        }
+        return true;
+    }
+
+    long messages() {
+        return messages;
+    }
+
+    long bytes() {
+        return bytes;
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.ISO_8859_1);
+    }
+}

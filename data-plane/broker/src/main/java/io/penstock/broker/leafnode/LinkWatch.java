@@ -1,0 +1,116 @@
+package io.penstock.broker.leafnode;
+
+import io.netty.util.concurrent.ScheduledFuture;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Finds out whether the other side of a link is still there, and lets it know that this side is. Any received byte counts as
+ * life, and so does a backlog that the socket keeps taking. PING and PONG go ahead of waiting messages. On the link's loop.
+ */
+final class LinkWatch {
+    private static final byte[] PING = "PING\r\n".getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] PONG = "PONG\r\n".getBytes(StandardCharsets.US_ASCII);
+    private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    /** A dead link keeps its queue members and its place under the account's limit until it is found. */
+    private static final long LONGEST_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(20);
+
+    /** More than PINGs and PONGs in one tick. */
+    private static final int DATA_BYTES = 64;
+
+    private static final int MUCH_BYTES = 256 * 1024;
+
+    private final LeafConnection link;
+    private ScheduledFuture<?> timer;
+    private long aliveAt;
+    private long pingedAt;
+    private boolean awaitingPong;
+    private long received;
+    private long progress;
+    private boolean hadBacklog;
+    private volatile long roundTrip;
+
+    LinkWatch(LeafConnection link) {
+        this.link = link;
+    }
+
+    void start() {
+        if (!link.isClosing()) {
+            aliveAt = System.nanoTime();
+            ping(aliveAt);
+            schedule();
+        }
+    }
+
+    private long interval() {
+        return Math.min(
+                LONGEST_INTERVAL_NANOS, link.context.options().pingInterval().toNanos());
+    }
+
+    private void schedule() {
+        timer = link.lane.loop.schedule(this::tick, Math.min(TICK_NANOS, interval()), TimeUnit.NANOSECONDS);
+    }
+
+    private void tick() {
+        long now = System.nanoTime();
+        long sent = link.outbound.progress();
+        // While we choose not to read, its PONG and its PINGs may be behind that input.
+        boolean held = !link.channel().config().isAutoRead();
+        if (received > 0 || held || (hadBacklog && sent != progress)) {
+            aliveAt = now;
+        } else if (now - aliveAt > interval() * (link.context.options().pingMax() + 1L)) {
+            link.stale();
+            return;
+        }
+        boolean busy = received > DATA_BYTES || held;
+        if (awaitingPong && busy) {
+            // Its PONG waits behind its data, so its PINGs do too. nats-server takes any PONG as their answer.
+            link.outbound.addUrgent(PONG);
+        }
+        if (now - pingedAt >= interval() || (busy && !awaitingPong)) {
+            ping(now);
+        }
+        received = 0;
+        progress = sent;
+        hadBacklog = link.pendingBytes() > 0;
+        schedule();
+    }
+
+    private void ping(long now) {
+        pingedAt = now;
+        awaitingPong = true;
+        link.outbound.addUrgent(PING);
+    }
+
+    void received(int bytes) {
+        received += bytes;
+    }
+
+    void pinged() {
+        link.outbound.addUrgent(PONG);
+    }
+
+    void answered() {
+        if (awaitingPong) {
+            awaitingPong = false;
+            roundTrip = Math.max(1, System.nanoTime() - pingedAt);
+        }
+    }
+
+    /** Whether the socket has taken much since the last tick. */
+    boolean isSendingMuch() {
+        return link.outbound.progress() - progress > MUCH_BYTES;
+    }
+
+    /** From any thread; 0 until a PING is answered. */
+    long roundTripNanos() {
+        return roundTrip;
+    }
+
+    void stop() {
+        if (timer != null) {
+            timer.cancel(false);
+        }
+    }
+}

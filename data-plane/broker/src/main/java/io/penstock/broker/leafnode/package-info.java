@@ -1,0 +1,2 @@
+/** Leaf links in both roles: dialling, handshakes, interest, messages and liveness. */
+package io.penstock.broker.leafnode;

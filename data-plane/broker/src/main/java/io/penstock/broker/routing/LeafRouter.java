@@ -1,0 +1,69 @@
+package io.penstock.broker.routing;
+
+import io.penstock.broker.transport.Lane;
+import io.penstock.broker.transport.Slice;
+
+/** Decides which leaf links get a message. There is one for each lane. */
+final class LeafRouter {
+    /** The answer of {@link #draw} when no member may have the message. */
+    static final int NOBODY = Integer.MIN_VALUE;
+
+    private final Lane lane;
+
+    LeafRouter(Lane lane) {
+        this.lane = lane;
+    }
+
+    /**
+     * Draws the place of a queue group's members behind leaf links, in proportion to their number.
+     *
+     * @param routed whether links of other nodes take part
+     */
+    int draw(Envelope message, DeliveryPlan plan, DeliveryPlan.Group group, boolean routed) {
+        int drawn = NOBODY;
+        int total = 0;
+        for (LeafPlan.Member member : group.behindLeaves) {
+            int place = member.place();
+            boolean open =
+                    place < 0 ? takes(plan.links[~place], message) : routed && mayRoute(message, member.cluster());
+            if (open) {
+                total = Math.min(total + member.weight(), Integer.MAX_VALUE / 2);
+                if (lane.random(total) < member.weight()) {
+                    drawn = place;
+                }
+            }
+        }
+        return drawn;
+    }
+
+    /** Whether a message may go to another node for the sake of a link to this cluster. */
+    static boolean mayRoute(Envelope message, byte[] cluster) {
+        return !message.isHidden() && !message.cameFrom(cluster);
+    }
+
+    /** Sends one copy over each link that wants the message, and returns their number. */
+    int deliver(Envelope message, DeliveryPlan plan) {
+        boolean relayed = message.queues().isRelayed();
+        if (message.headersLength() > 0 && OriginHeader.isWanted(message.subjectSlice())) {
+            // The header is for our own nodes. It names an account that the other server does not know.
+            message.content().setHeaders(OriginHeader.removeFrom(message.headers()));
+        }
+        int reached = 0;
+        for (int i = 0; i < plan.links.length; i++) {
+            LeafPlan.Link link = plan.links[i];
+            if (((link.plain() && !relayed) || message.choices().length(~i) > 0) && takes(link, message)) {
+                Slice subject = link.subject() == null ? message.subjectSlice() : link.subject();
+                reached += link.endpoint().deliver(lane, message, subject, ~i) ? 1 : 0;
+            }
+        }
+        return reached;
+    }
+
+    private static boolean takes(LeafPlan.Link link, Envelope message) {
+        // Each node of a spoke has a link of its own, which the publisher's node has served.
+        return !message.isHidden()
+                && !link.endpoint().isClosed()
+                && !(message.isRemote() && link.endpoint().isSpoke())
+                && (link.cluster() == null || !message.cameFrom(link.cluster()));
+    }
+}
