@@ -41,11 +41,8 @@ public final class ConsumerState {
     /** Messages that were delivered as often as allowed; null when there are none. */
     private LongTable exhausted;
 
-    /** What deliver policy last_per_subject begins with, or null. Never changed, so copies share it. */
-    private LongTable initial;
-
-    /** Behind this sequence a consumer with {@link #initial} goes on as usual. */
-    private long resumeAfter;
+    /** Null unless the deliver policy is last_per_subject. */
+    private InitialSequences initial;
 
     /** The number of the table's snapshot that this object was made after; see {@link ConsumerTable#edit}. */
     int snapshot;
@@ -90,7 +87,7 @@ public final class ConsumerState {
         highestDelivered = other.highestDelivered;
         exhausted = other.exhausted == null ? null : other.exhausted.copy();
         initial = other.initial;
-        resumeAfter = other.resumeAfter;
+
         startSequence = other.startSequence;
         deliveredConsumer = other.deliveredConsumer;
         deliveredStream = other.deliveredStream;
@@ -126,8 +123,7 @@ public final class ConsumerState {
     /** Begins with these sequences, which nobody changes any more, then goes on behind {@code last}. */
     public void startWith(LongTable sequences, long last) {
         startAt(sequences.isEmpty() ? last + 1 : sequences.get(sequences.first(), 0));
-        initial = sequences.isEmpty() ? null : sequences;
-        resumeAfter = last;
+        initial = sequences.isEmpty() ? null : new InitialSequences(sequences, last);
     }
 
     /** How long a delivery may stay unanswered, nanoseconds; {@code deliveries} counts from 1. */
@@ -162,24 +158,8 @@ public final class ConsumerState {
         epoch++;
         startAt(sequence);
         if (deadLetters != null) {
-            keepOverReset(before);
-        }
-    }
-
-    private void keepOverReset(PendingSet before) {
-        highestDelivered = deliveredStream;
-        deadLetters.redriven().forEach(message -> pending.add(message.key(), 1, 0, 0, 0));
-        for (DeadLetter letter : List.copyOf(deadLetters.waiting())) {
-            PendingSet.Entry entry = before.get(letter.sequence());
-            if (entry == null || (letter.sequence() > deliveredStream && redriven(letter.sequence()) == null)) {
-                deadLetters.drop(letter);
-            } else {
-                int deliveries = entry.deliveries();
-                pending.remove(letter.sequence());
-                pending.add(letter.sequence(), 1, deliveredStream, deliveries, 0);
-                pending.markDead(letter.sequence());
-                redelivered += deliveries > 1 ? 1 : 0;
-            }
+            highestDelivered = deliveredStream;
+            redelivered = deadLetters.keepOverReset(before, pending, deliveredStream);
         }
     }
 
@@ -339,18 +319,17 @@ public final class ConsumerState {
         if (streamSequence <= deliveredStream) {
             return pending.contains(streamSequence) || (exhausted != null && exhausted.contains(streamSequence));
         }
-        return initial == null || streamSequence > resumeAfter || initial.contains(streamSequence);
+        return initial == null || initial.includes(streamSequence);
     }
 
     /** The first of the initial sequences of last_per_subject behind a sequence, 0 when there is none. */
     public long initialAfter(long streamSequence) {
-        int at = initial == null ? NONE : initial.ceiling(streamSequence + 1);
-        return at == NONE ? 0 : initial.get(at, 0);
+        return initial == null ? 0 : initial.after(streamSequence);
     }
 
     /** Where the search for new messages begins, once the initial ones are done. */
     public long nextSequence() {
-        return initial == null ? deliveredStream + 1 : Math.max(deliveredStream, resumeAfter) + 1;
+        return initial == null ? deliveredStream + 1 : Math.max(deliveredStream, initial.resumeAfter()) + 1;
     }
 
     /** Moves on without delivering: everything up to this sequence is out of reach for good. */
@@ -486,7 +465,7 @@ public final class ConsumerState {
                 + configBytes
                 + progressBytes()
                 + ofDeadLetters
-                + (initial == null ? 0 : initial.memoryBytes());
+                + (initial == null ? 0 : initial.sequences().memoryBytes());
     }
 
     /** The part of that which a copy does not go on sharing. */
@@ -506,10 +485,9 @@ public final class ConsumerState {
             long at = e.held() ? 0 : Math.max(0, e.deadline() - ackWait(e.deliveries()));
             waiting.add(new ConsumerProgress.Pending(e.streamSequence(), e.reachedAt(), e.deliveries(), at));
         }
-        List<Long> givenUp = new ArrayList<>();
-        forEach(exhausted, givenUp::add);
-        List<Long> first = new ArrayList<>();
-        forEachInitial(first::add);
+        List<Long> givenUp = InitialSequences.keys(exhausted).boxed().toList();
+        List<Long> first =
+                initial == null ? List.of() : initial.listed().boxed().toList();
         return new ConsumerProgress(
                 deliveredConsumer,
                 deliveredStream,
@@ -529,7 +507,7 @@ public final class ConsumerState {
         startAt((from.deliveredConsumer() == 0 ? from.deliveredStream() : from.floorStream()) + 1);
         deliveredConsumer = from.deliveredConsumer();
         deliveredStream = from.deliveredStream();
-        from.initial().forEach(this::takeInitial);
+        initial = InitialSequences.of(from.initial().stream().mapToLong(Long::longValue));
         from.exhausted().forEach(this::addExhausted);
         redelivered = 0;
         for (ConsumerProgress.Pending p : from.pending()) {
@@ -549,30 +527,6 @@ public final class ConsumerState {
         }
     }
 
-    /** Checkpoints and backups list the initial sequences followed by {@link #resumeAfter}. */
-    private void forEachInitial(LongConsumer visitor) {
-        if (initial != null) {
-            forEach(initial, visitor);
-            visitor.accept(resumeAfter);
-        }
-    }
-
-    /** Takes the next number of such a list. */
-    private void takeInitial(long sequence) {
-        if (initial == null) {
-            initial = LongTable.ofWidth(1);
-        } else {
-            initial.add(resumeAfter);
-        }
-        resumeAfter = sequence;
-    }
-
-    private static void forEach(LongTable table, LongConsumer visitor) {
-        for (int at = table == null ? NONE : table.first(); at != NONE; at = table.next(at)) {
-            visitor.accept(table.get(at, 0));
-        }
-    }
-
     /** An independent copy. It shares the pages of the tables until they change. */
     public ConsumerState copy() {
         return new ConsumerState(this);
@@ -588,14 +542,11 @@ public final class ConsumerState {
         out.varint(startSequence).varint(deliveredConsumer).varint(deliveredStream);
         out.varint(deliveredAt).varint(ackedAt).varint(redelivered).varint(extended ? epoch | EXTENDED : epoch);
         out.varint(heldConsumer + 1).varint(heldStream);
-        out.varint(initial == null ? 0 : initial.size() + 1L);
-        long[] previous = {0};
-        forEachInitial(sequence -> {
-            out.varint(sequence - previous[0]);
-            previous[0] = sequence;
-        });
+        InitialSequences.encode(initial, out);
         out.varint(exhausted == null ? 0 : exhausted.size());
-        forEach(exhausted, out::varint);
+        if (exhausted != null) {
+            InitialSequences.keys(exhausted).forEach(out::varint);
+        }
         pending.encode(out);
         if (extended) {
             out.varint(highestDelivered()).bool(deadLetters != null);
@@ -626,11 +577,7 @@ public final class ConsumerState {
         epoch = flagged & ~EXTENDED;
         heldConsumer = in.varint() - 1;
         heldStream = in.varint();
-        long sequence = 0;
-        for (long left = in.varint(); left > 0; left--) {
-            sequence += in.varint();
-            takeInitial(sequence);
-        }
+        initial = InitialSequences.decode(in);
         for (long left = in.varint(); left > 0; left--) {
             addExhausted(in.varint());
         }

@@ -5,6 +5,7 @@ import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 
 /** A consumer's waiting dead letters, its redrive and its redriven messages. Only consumers that had any have one. */
 public final class DeadLetterState {
@@ -59,7 +60,7 @@ public final class DeadLetterState {
         waitingBytes += letter.memoryBytes();
     }
 
-    void drop(DeadLetter letter) {
+    private void drop(DeadLetter letter) {
         waiting.removeKey(letter.number());
         waitingBytes -= letter.memoryBytes();
     }
@@ -82,6 +83,30 @@ public final class DeadLetterState {
     void removeRedriven(long key) {
         RedrivenMessage message = redriven.removeKey(key);
         redrivenBytes -= message == null ? 0 : message.memoryBytes();
+    }
+
+    /**
+     * Fills the pending set of a consumer that was set back: with the redriven messages, to be delivered anew, and with the dead
+     * letters that it will not come to again. The other dead letters are dropped.
+     *
+     * @param floor the sequence behind which the consumer goes on
+     * @return how many of the entries were delivered more than once
+     */
+    int keepOverReset(PendingSet before, PendingSet pending, long floor) {
+        int redelivered = 0;
+        redriven.forEach(message -> pending.add(message.key(), 1, 0, 0, 0));
+        for (DeadLetter letter : List.copyOf(waiting)) {
+            PendingSet.Entry entry = before.get(letter.sequence());
+            if (entry == null || (letter.sequence() > floor && redriven(letter.sequence()) == null)) {
+                drop(letter);
+            } else {
+                pending.remove(letter.sequence());
+                pending.add(letter.sequence(), 1, floor, entry.deliveries(), 0);
+                pending.markDead(letter.sequence());
+                redelivered += entry.deliveries() > 1 ? 1 : 0;
+            }
+        }
+        return redelivered;
     }
 
     void begin(Redrive asked) {
