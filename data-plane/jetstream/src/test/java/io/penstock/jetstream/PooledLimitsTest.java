@@ -208,6 +208,18 @@ class PooledLimitsTest {
     }
 
     @Test
+    void onlyAConsumerThatFeedsACopyNeedsNoPlace() {
+        form(1, limits(LIMIT, -1, 1));
+        spread(3, "file");
+        String feeds = "\"sourcing\":true,\"ack_policy\":\"flow_control\",\"deliver_subject\":\"d\"";
+        assertThat(error(cluster.createConsumer("A", "copy", feeds))).isZero();
+        assertThat(error(cluster.createConsumer("A", "c", ""))).isZero();
+
+        assertThat(error(cluster.createConsumer("B", "copy", feeds))).isZero();
+        assertThat(error(cluster.createConsumer("B", "c", "\"sourcing\":true"))).isEqualTo(10026);
+    }
+
+    @Test
     void aConsumerAtTheLimitCanBeChangedAndGivesItsPlaceBack() {
         form(1, limits(LIMIT, -1, 1));
         spread(3, "file");

@@ -160,7 +160,7 @@ public final class AccountStreams {
 
     private static StreamAmount amount(QuotaKey key, StreamMachine machine, StreamLeader leader) {
         long amount = key.resource() == QuotaKey.Resource.CONSUMERS
-                ? machine.consumerTable().limited()
+                ? machine.consumerTable().pooled()
                 : machine.store().bytes() + (leader == null ? 0 : leader.quota().arrivingBytes());
         return new StreamAmount(machine.config(), machine.generation(), amount, leader != null);
     }

@@ -196,13 +196,17 @@ public final class ConsumerChanges {
             put(call, stream, id, config, body, new AccountQuotas.Hold());
             return;
         }
-        if (!ConsumerRules.counts(config)) {
-            Runnable arrived = sourcing.admit(stream.machine(), limit);
-            put(call, stream, id, config, body, new AccountQuotas.Hold());
+        Runnable arrived = ConsumerRules.counts(config) ? () -> {} : sourcing.admit(stream.machine(), limit);
+        Consumer<AccountQuotas.Hold> granted = hold -> {
+            put(call, stream, id, config, body, hold);
             stream.group().afterPending(account.name(), arrived);
+        };
+        if (!ConsumerRules.isPooled(config)) {
+            granted.accept(new AccountQuotas.Hold());
             return;
         }
         Consumer<ApiError> refused = error -> {
+            arrived.run();
             // A request for the same consumer may have taken the last place meanwhile.
             if (stream.machine().consumer(id) != null) {
                 put(call, stream, id, config, body, new AccountQuotas.Hold());
@@ -210,7 +214,7 @@ public final class ConsumerChanges {
                 Responder.error(call, CREATED, error);
             }
         };
-        account.quotas().addConsumer(parent, hold -> put(call, stream, id, config, body, hold), refused);
+        account.quotas().addConsumer(parent, granted, refused);
     }
 
     /** Proposes the consumer. This may run after a wait for room, so it throws nothing. */

@@ -39,6 +39,17 @@ public final class ConsumerRules {
         return !consumer.direct() && !consumer.sourcing();
     }
 
+    /**
+     * Whether a consumer takes a place under an account's pooled limit. Only one that is set up to feed a mirror or source does
+     * not; the flags direct and sourcing alone would let a client take ordinary consumers beyond its plan.
+     */
+    public static boolean isPooled(ConsumerConfig consumer) {
+        boolean feedsCopy = consumer.direct()
+                ? consumer.ackPolicy() == AckPolicy.NONE
+                : consumer.sourcing() && consumer.ackPolicy() == AckPolicy.FLOW_CONTROL;
+        return !feedsCopy || !consumer.flowControl();
+    }
+
     /** Whether a consumer listens on ack subjects. Under ack policy flow_control, the answers to flow control acknowledge. */
     public static boolean takesAcks(ConsumerConfig consumer) {
         return consumer.ackPolicy() == AckPolicy.EXPLICIT || consumer.ackPolicy() == AckPolicy.ALL;

@@ -29,11 +29,19 @@ public final class ConsumerTable {
     private static final int MOST_STALE = 256;
 
     /** What consumers are counted by. */
-    private record Kind(boolean counts, boolean listed, int replicas, boolean durable, boolean acks, boolean filtered) {
+    private record Kind(
+            boolean counts,
+            boolean pooled,
+            boolean listed,
+            int replicas,
+            boolean durable,
+            boolean acks,
+            boolean filtered) {
         static Kind of(ConsumerState consumer) {
             ConsumerConfig config = consumer.config();
             return new Kind(
                     ConsumerRules.counts(config),
+                    ConsumerRules.isPooled(config),
                     !config.direct(),
                     config.numReplicas(),
                     !config.durableName().isEmpty(),
@@ -104,6 +112,11 @@ public final class ConsumerTable {
     /** How many count towards limits: all but the direct and sourcing ones. */
     public int limited() {
         return count(Kind::counts);
+    }
+
+    /** How many count towards a pooled limit; see {@link ConsumerRules#isPooled}. */
+    public int pooled() {
+        return count(Kind::pooled);
     }
 
     /** At most {@code limit} consumers whose names come after {@code name}; the empty name is before all. */

@@ -45,7 +45,7 @@ public final class StreamUsage {
             bytes = 0;
         }
         long bytesNow = closed ? 0 : machine.store().bytes();
-        int consumersNow = closed ? 0 : machine.consumerTable().limited();
+        int consumersNow = closed ? 0 : machine.consumerTable().pooled();
         ledger.add(config.storage(), replicas, bytesNow - bytes);
         ledger.addConsumers(consumersNow - consumers);
         bytes = bytesNow;
