@@ -7,6 +7,7 @@ import io.penstock.broker.memory.AccountMemory;
 import io.penstock.broker.metering.MeterReading;
 import io.penstock.broker.metering.TrafficStats;
 import io.penstock.broker.ratelimit.AccountRateLimiter;
+import io.penstock.broker.tracing.TraceSampling;
 import io.penstock.protocol.SubjectMappings;
 import java.util.Collection;
 
@@ -44,6 +45,14 @@ public interface Account {
     SubjectMappings mappings();
 
     void updateMappings(SubjectMappings mappings);
+
+    /** How it traces messages with a {@code traceparent} header, or null when it does not. */
+    TraceSampling traceSampling();
+
+    void updateTraceSampling(TraceSampling sampling);
+
+    /** The restriction in force. */
+    Restriction restriction();
 
     /** Connections bound now, the control plane's and leaf links included. */
     Collection<Connection> connections();

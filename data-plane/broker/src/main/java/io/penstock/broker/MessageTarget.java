@@ -14,4 +14,9 @@ public interface MessageTarget {
     default boolean leavesAccount() {
         return false;
     }
+
+    /** Whether it records its step in a trace. Only then does it get messages that must not be delivered. */
+    default boolean takesTraces() {
+        return false;
+    }
 }

@@ -1,6 +1,7 @@
 package io.penstock.broker;
 
 import io.penstock.broker.internal.InboundMessage;
+import io.penstock.broker.tracing.MessageTrace;
 
 /** A message while it is being routed. Valid only during the call that hands it over. */
 public interface RoutedMessage extends InboundMessage {
@@ -32,6 +33,12 @@ public interface RoutedMessage extends InboundMessage {
      * @param headers complete block, or an empty array to send none
      */
     int forward(Account to, String subject, String reply, byte[] headers);
+
+    /** The same, and the trace goes on in that account. With the other forms it ends at the border of an account. */
+    int forward(Account to, String subject, String reply, byte[] headers, MessageTrace trace);
+
+    /** Its trace, or null. */
+    MessageTrace trace();
 
     /**
      * The subject it is routed by. {@link #subject} says another one when the server delivers on an inbox what shows the

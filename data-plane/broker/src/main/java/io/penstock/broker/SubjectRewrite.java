@@ -4,4 +4,9 @@ package io.penstock.broker;
 @FunctionalInterface
 public interface SubjectRewrite {
     String rewrite(String subject);
+
+    /** Whether a message's trace may show what happens to it under the new subject. */
+    default boolean allowsTrace() {
+        return false;
+    }
 }

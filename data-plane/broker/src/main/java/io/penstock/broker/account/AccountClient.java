@@ -4,6 +4,7 @@ import io.penstock.broker.Account;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.Management;
 import io.penstock.broker.MessageTarget;
+import io.penstock.broker.RoutedMessage;
 import io.penstock.broker.Subscription;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.options.TraceOptions;
@@ -46,10 +47,7 @@ final class AccountClient implements InternalClient {
 
     @Override
     public InternalSubscription subscribeQueue(String pattern, String queue, InternalHandler handler) {
-        MessageTarget target = message -> {
-            handler.onMessage(message);
-            return 1;
-        };
+        MessageTarget target = new HandlerTarget(handler);
         // Streams, mirrors and sources take in what the account imports; JetStream's own requests and their replies
         // stay in the account.
         boolean listed = origin.kind() == ConnectionKind.JETSTREAM
@@ -92,6 +90,19 @@ final class AccountClient implements InternalClient {
         if (system != null) {
             String subject = "$SYS.ACCOUNT." + Subjects.fromUtf8(account.name()) + "." + suffix;
             system.internalClient(origin.kind()).publish(subject, null, new byte[0], payload);
+        }
+    }
+
+    private record HandlerTarget(InternalHandler handler) implements MessageTarget {
+        @Override
+        public int deliver(RoutedMessage message) {
+            handler.onMessage(message);
+            return 1;
+        }
+
+        @Override
+        public boolean takesTraces() {
+            return handler instanceof StreamHandler;
         }
     }
 

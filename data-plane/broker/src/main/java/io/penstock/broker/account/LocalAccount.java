@@ -24,6 +24,7 @@ import io.penstock.broker.routing.Origin;
 import io.penstock.broker.routing.RoutingAccount;
 import io.penstock.broker.routing.SubscriptionEntry;
 import io.penstock.broker.routing.SubscriptionTarget;
+import io.penstock.broker.tracing.TraceSampling;
 import io.penstock.broker.transport.ErrorText;
 import io.penstock.protocol.SubjectMappings;
 import io.penstock.protocol.Subjects;
@@ -54,6 +55,7 @@ public final class LocalAccount implements RoutingAccount {
     private volatile AccountLimits limits = AccountLimits.UNLIMITED;
     private volatile Restriction restriction = Restriction.NONE;
     private volatile JetStreamLimits jetStream;
+    private volatile TraceSampling traceSampling;
     private volatile SubjectMappings mappings;
 
     LocalAccount(AccountContext context, String name, InterestAnnouncer announcer) {
@@ -157,6 +159,7 @@ public final class LocalAccount implements RoutingAccount {
         closed.forEach(one -> one.close(ClosedReason.ACCOUNT_SUSPENDED, ErrorText.suspendedWhileConnected(changed)));
     }
 
+    @Override
     public Restriction restriction() {
         return restriction;
     }
@@ -309,6 +312,16 @@ public final class LocalAccount implements RoutingAccount {
     @Override
     public SubjectMappings mappings() {
         return mappings;
+    }
+
+    @Override
+    public TraceSampling traceSampling() {
+        return traceSampling;
+    }
+
+    @Override
+    public void updateTraceSampling(TraceSampling changed) {
+        traceSampling = changed;
     }
 
     @Override

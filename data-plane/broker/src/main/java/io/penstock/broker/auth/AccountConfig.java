@@ -4,6 +4,7 @@ import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.sharing.ExportConfig;
 import io.penstock.broker.sharing.ImportConfig;
 import io.penstock.broker.sharing.MappingConfig;
+import io.penstock.broker.tracing.TraceSampling;
 import io.penstock.claims.RateLimits;
 import java.util.List;
 
@@ -15,6 +16,7 @@ import java.util.List;
  * @param limits {@link Limits#UNLIMITED} when the block has none
  * @param jetStream limits when JetStream is enabled ({@code jetstream: enabled} is unlimited), null when it is not
  * @param defaultPermissions permissions of users without any, or null
+ * @param traceSampling the {@code msg_trace} block, or null
  */
 public record AccountConfig(
         String name,
@@ -25,12 +27,27 @@ public record AccountConfig(
         List<MappingConfig> mappings,
         Limits limits,
         JetStreamLimits jetStream,
-        PermissionsConfig defaultPermissions) {
+        PermissionsConfig defaultPermissions,
+        TraceSampling traceSampling) {
     public AccountConfig {
         users = List.copyOf(users);
         exports = List.copyOf(exports);
         imports = List.copyOf(imports);
         mappings = List.copyOf(mappings);
+    }
+
+    /** An account without {@code msg_trace}. */
+    public AccountConfig(
+            String name,
+            String nkey,
+            List<UserConfig> users,
+            List<ExportConfig> exports,
+            List<ImportConfig> imports,
+            List<MappingConfig> mappings,
+            Limits limits,
+            JetStreamLimits jetStream,
+            PermissionsConfig defaultPermissions) {
+        this(name, nkey, users, exports, imports, mappings, limits, jetStream, defaultPermissions, null);
     }
 
     /**

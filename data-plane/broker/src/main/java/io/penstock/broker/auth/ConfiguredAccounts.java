@@ -15,6 +15,7 @@ import io.penstock.broker.sharing.ShareKind;
 import io.penstock.broker.sharing.Sharing;
 import io.penstock.broker.sharing.SharingSpec;
 import io.penstock.broker.sharing.SubjectPath;
+import io.penstock.broker.tracing.TraceSampling;
 import io.penstock.protocol.InvalidTransformException;
 import io.penstock.protocol.SubjectMappings;
 import io.penstock.protocol.Subjects;
@@ -34,7 +35,8 @@ final class ConfiguredAccounts {
             JetStreamLimits jetStream,
             SubjectMappings mappings,
             SharingSpec sharing,
-            String nkey) {}
+            String nkey,
+            TraceSampling traceSampling) {}
 
     private final Map<String, Prepared> accounts = new LinkedHashMap<>();
 
@@ -73,6 +75,7 @@ final class ConfiguredAccounts {
                             jetStream && globalOnly ? UNLIMITED_JETSTREAM : null,
                             mappings(config.mappings(), "the top level", cluster),
                             SharingSpec.NONE,
+                            null,
                             null));
         }
         requireKnownExporters(config);
@@ -111,7 +114,8 @@ final class ConfiguredAccounts {
                 account.jetStream(),
                 mappings(mappings, "account \"" + account.name() + "\"", cluster),
                 sharing(account),
-                account.nkey());
+                account.nkey(),
+                account.traceSampling());
     }
 
     private static SubjectMappings mappings(List<MappingConfig> mappings, String owner, String cluster)
@@ -187,6 +191,7 @@ final class ConfiguredAccounts {
             Account account = registry.getOrCreate(name);
             account.updateLimits(prepared.limits());
             account.updateMappings(prepared.mappings());
+            account.updateTraceSampling(prepared.traceSampling());
             account.updateJetStream(prepared.jetStream());
         });
         accounts.forEach((name, prepared) -> sharing.declare(name, prepared.sharing()));

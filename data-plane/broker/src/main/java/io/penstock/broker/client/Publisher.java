@@ -13,6 +13,8 @@ import io.penstock.broker.routing.ManagementSubjects;
 import io.penstock.broker.routing.Origin;
 import io.penstock.broker.routing.Router;
 import io.penstock.broker.routing.SubscriptionEntry;
+import io.penstock.broker.trace.MessageTraces;
+import io.penstock.broker.tracing.Peer;
 import io.penstock.broker.transport.ErrorText;
 import io.penstock.broker.transport.LoopLane;
 import io.penstock.broker.transport.Slice;
@@ -100,7 +102,9 @@ final class Publisher {
             if (parsed.isPayloadInSource()) {
                 message.content().leaveIn(lane.readBuffer());
             }
-            publish(message);
+            if (!MessageTraces.mayAsk(message) || startTrace(message)) {
+                publish(message);
+            }
         } finally {
             router.end(message);
         }
@@ -113,11 +117,11 @@ final class Publisher {
             return;
         }
         if ((guarded && !isAllowed(message)) || isReserved(message)) {
-            connection.send(ErrorText.line(ErrorText.publishDenied(message.subject())));
+            refuse(message, ErrorText.publishDenied(message.subject()));
             return;
         }
         if (!message.replySlice().isEmpty() && isReservedReply(message)) {
-            connection.send(ErrorText.line(ErrorText.replyDenied(message.reply())));
+            refuse(message, ErrorText.replyDenied(message.reply()));
             return;
         }
         Restriction restriction = account.restriction();
@@ -130,9 +134,7 @@ final class Publisher {
         if (request.verbose()) {
             connection.send(OK);
         }
-        if (message.headersLength() > 0 && isOnlyTraced(message)) {
-            return;
-        }
+
         int receivers = router.route(message);
         if (receivers == 0 && !message.replySlice().isEmpty() && !refuseJetStream(message) && request.noResponders()) {
             tellNoResponders(message);
@@ -172,19 +174,26 @@ final class Publisher {
         return true;
     }
 
-    private boolean isOnlyTraced(Envelope message) {
-        String to = TraceRefusal.destination(message);
-        if (to == null) {
-            return false;
+    /** Whether the message goes on; it may have a trace then. */
+    private boolean startTrace(Envelope message) {
+        Peer peer = new Peer(Peer.Kind.CLIENT, connection.id(), request.name());
+        MessageTraces.Verdict verdict = MessageTraces.start(connection.context.node(), message, peer, subject -> {
+            byte[] text = subject.getBytes(StandardCharsets.ISO_8859_1);
+            return !guarded || guard.allows(text, 0, text.length, lane.now());
+        });
+        if (verdict instanceof MessageTraces.Verdict.Denied denied) {
+            connection.send(ErrorText.line(ErrorText.publishDenied(denied.destination())));
+        } else if (verdict instanceof MessageTraces.Verdict.Drop && request.verbose()) {
+            connection.send(OK);
         }
-        boolean only = TraceRefusal.isOnlyTraced(message);
-        byte[] subject = to.getBytes(StandardCharsets.ISO_8859_1);
-        if (guarded && !guard.allows(subject, 0, subject.length, lane.now())) {
-            connection.send(ErrorText.line(ErrorText.publishDenied(to)));
-        } else {
-            TraceRefusal.tell(connection, account, message, to, !only);
+        return verdict instanceof MessageTraces.Verdict.Route;
+    }
+
+    private void refuse(Envelope message, String error) {
+        connection.send(ErrorText.line(error));
+        if (message.trace() != null) {
+            message.trace().refused(error);
         }
-        return only;
     }
 
     private boolean map(Envelope message, SubjectMappings mappings) {
@@ -196,6 +205,9 @@ final class Publisher {
         if (!mapped.equals(subject)) {
             message.setSubject(mapped);
             onMapped.accept(message.subjectSlice());
+            if (message.trace() != null) {
+                message.trace().mapped(mapped);
+            }
         }
         return true;
     }

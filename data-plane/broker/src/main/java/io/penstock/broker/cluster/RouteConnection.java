@@ -228,6 +228,16 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
     }
 
     @Override
+    public boolean tracesMessages() {
+        return remote.traces();
+    }
+
+    @Override
+    public long connectionId() {
+        return id;
+    }
+
+    @Override
     public boolean deliver(Lane from, Envelope message, int place) {
         if (!takesMore(from, message.publisherSocket())) {
             return false;

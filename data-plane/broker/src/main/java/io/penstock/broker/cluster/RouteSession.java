@@ -22,7 +22,10 @@ import io.penstock.broker.route.WireName;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.Interest;
 import io.penstock.broker.routing.Origin;
+import io.penstock.broker.routing.QueueNames;
 import io.penstock.broker.routing.Router;
+import io.penstock.broker.trace.MessageTraces;
+import io.penstock.broker.tracing.Peer;
 import io.penstock.broker.transport.ErrorText;
 import io.penstock.broker.transport.Lane;
 import io.penstock.protocol.ParseFailure;
@@ -461,14 +464,24 @@ final class RouteSession implements RouteSink {
         }
         try {
             envelope.open(origin, account);
-            describe(message, bytes, envelope);
-            router.route(envelope);
+            boolean traced = message.queueCount() > 0
+                    && QueueNames.isTraceMark(bytes, message.queueOffset(0), message.queueLength(0));
+            describe(message, bytes, envelope, traced ? 1 : 0);
+            if (!traced || startTrace(envelope)) {
+                router.route(envelope);
+            }
         } finally {
             router.end(envelope);
         }
     }
 
-    private static void describe(RouteParser message, byte[] bytes, Envelope envelope) {
+    /** The publisher's node has checked its permissions. */
+    private boolean startTrace(Envelope envelope) {
+        Peer peer = new Peer(Peer.Kind.ROUTE, route.id, route.serverName());
+        return MessageTraces.start(context.node(), envelope, peer, _ -> true) instanceof MessageTraces.Verdict.Route;
+    }
+
+    private static void describe(RouteParser message, byte[] bytes, Envelope envelope, int firstQueue) {
         envelope.setSubject(bytes, message.subjectOffset(), message.subjectLength(), message.subjectHash(bytes));
         if (message.clusterLength() > 0) {
             envelope.leafCluster().set(bytes, message.clusterOffset(), message.clusterLength());
@@ -484,7 +497,7 @@ final class RouteSession implements RouteSink {
                         message.headerLength(),
                         message.contentLength(),
                         message.tailOffset());
-        for (int i = 0; i < message.queueCount(); i++) {
+        for (int i = firstQueue; i < message.queueCount(); i++) {
             envelope.queues().add(bytes, message.queueOffset(i), message.queueLength(i));
         }
     }

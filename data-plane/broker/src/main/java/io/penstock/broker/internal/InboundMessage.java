@@ -42,4 +42,9 @@ public interface InboundMessage {
     default boolean forward(String subject) {
         return false;
     }
+
+    /** Adds a stream to the message's trace, which then waits for the stream's report; null when it is not traced. */
+    default StreamTrace traceStream(String stream) {
+        return null;
+    }
 }

@@ -90,6 +90,9 @@ public interface InternalClient {
         void onMessage(InboundMessage message);
     }
 
+    /** The handler of a stream. It must call {@link InboundMessage#traceStream}, for it also gets trace-only messages. */
+    interface StreamHandler extends InternalHandler {}
+
     /** Is told of interest coming and going. */
     interface InterestWatcher {
         void onInterest(boolean present);

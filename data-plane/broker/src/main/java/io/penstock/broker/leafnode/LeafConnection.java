@@ -187,6 +187,16 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
     }
 
     @Override
+    public String peerName() {
+        return terms.peer().name();
+    }
+
+    @Override
+    public boolean tracesMessages() {
+        return headers && terms.peer().protocol() >= AcceptHandshake.PROTOCOL;
+    }
+
+    @Override
     public boolean isSpoke() {
         return terms.spoke();
     }

@@ -13,6 +13,8 @@ import io.penstock.broker.routing.ManagementSubjects;
 import io.penstock.broker.routing.Origin;
 import io.penstock.broker.routing.QueueRelay;
 import io.penstock.broker.routing.Router;
+import io.penstock.broker.trace.MessageTraces;
+import io.penstock.broker.tracing.Peer;
 import io.penstock.broker.transport.ErrorText;
 import io.penstock.broker.transport.Slice;
 import io.penstock.protocol.SubjectMappings;
@@ -104,6 +106,7 @@ final class LeafPublisher {
         try {
             describe(input, message);
             if (isPermitted(message)
+                    && (!MessageTraces.mayAsk(message) || startTrace(message))
                     && map(message)
                     && readReply(message)
                     && !isReserved(message)
@@ -154,6 +157,17 @@ final class LeafPublisher {
         return false;
     }
 
+    /** Whether the message goes on; it may have a trace then. */
+    private boolean startTrace(Envelope message) {
+        Peer peer = new Peer(Peer.Kind.LEAF, link.id(), link.peerName());
+        return MessageTraces.start(link.context.node(), message, peer, this::mayPublish)
+                instanceof MessageTraces.Verdict.Route;
+    }
+
+    private boolean mayPublish(String subject) {
+        return guard.allows(bytes(subject), 0, subject.length(), link.lane.now()) || LinkRules.isServiceReply(subject);
+    }
+
     private boolean map(Envelope message) {
         SubjectMappings mappings = account.mappings();
         if (mappings.isEmpty()) {
@@ -163,6 +177,9 @@ final class LeafPublisher {
         if (mapped != null && !mapped.equals(message.route())) {
             message.setSubject(mapped);
             onMapped.accept(message.subjectSlice());
+            if (message.trace() != null) {
+                message.trace().mapped(mapped);
+            }
         }
         return mapped != null;
     }

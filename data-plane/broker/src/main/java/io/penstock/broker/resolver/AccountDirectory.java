@@ -288,6 +288,7 @@ public final class AccountDirectory {
         account.restrict(account.isSystem() ? Restriction.NONE : Restriction.of(claims.tags()));
         account.updateLimits(ClaimsToAccount.limits(claims, account.isSystem() ? RateLimits.NONE : rates));
         account.updateMappings(mappings);
+        account.updateTraceSampling(ClaimsToAccount.traceSampling(claims));
         loaded.put(key, now);
         sharing.declare(key, shares);
         JetStreamLimits jetStream = account.isSystem() ? null : ClaimsToAccount.jetStream(claims);

@@ -12,12 +12,14 @@ import io.penstock.broker.sharing.Revocations;
 import io.penstock.broker.sharing.ShareKind;
 import io.penstock.broker.sharing.SharingSpec;
 import io.penstock.broker.sharing.SubjectPath;
+import io.penstock.broker.tracing.TraceSampling;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.ClaimLimit;
 import io.penstock.claims.Export;
 import io.penstock.claims.Import;
 import io.penstock.claims.JetStreamClaimLimits;
 import io.penstock.claims.KeyType;
+import io.penstock.claims.MessageTrace;
 import io.penstock.claims.NKeys;
 import io.penstock.claims.RateLimits;
 import io.penstock.claims.SigningKey;
@@ -64,6 +66,15 @@ final class ClaimsToAccount {
         } catch (IllegalArgumentException e) {
             throw new ClaimsException(e.getMessage());
         }
+    }
+
+    /** Null when the account has no trace destination. */
+    static TraceSampling traceSampling(AccountClaims claims) {
+        MessageTrace trace = claims.trace();
+        return trace == null
+                ? null
+                : new TraceSampling(
+                        Subjects.fromUtf8(trace.destination()), trace.sampling() == 0 ? 100 : trace.sampling());
     }
 
     /** JetStream limits, or null when the account has no JetStream. */

@@ -30,6 +30,7 @@ import java.util.TreeSet;
  * @param permissions what crosses its routes, for monitoring
  * @param lameDuck whether clients should go elsewhere
  * @param queueRelay whether it understands messages that another node passes on for a queue group
+ * @param traces whether it continues the trace of a message
  */
 public record RouteInfo(
         NodeDescription node,
@@ -49,6 +50,7 @@ public record RouteInfo(
         RoutePermissions permissions,
         boolean lameDuck,
         boolean queueRelay,
+        boolean traces,
         Leaves leaves) {
     private static final ObjectMapper JSON = new ObjectMapper();
     /** Level of the protocol between nodes. */
@@ -105,6 +107,7 @@ public record RouteInfo(
                 permissions,
                 lameDuck,
                 true,
+                true,
                 new Leaves(true, leafUrls));
     }
 
@@ -128,6 +131,7 @@ public record RouteInfo(
                 permissions,
                 lameDuck,
                 queueRelay,
+                traces,
                 leaves);
     }
 
@@ -151,6 +155,7 @@ public record RouteInfo(
                 permissions,
                 lameDuck,
                 queueRelay,
+                traces,
                 leaves);
     }
 
@@ -177,6 +182,7 @@ public record RouteInfo(
         list(json, "ws_connect_urls", webSocketUrls);
         flag(json, "ldm", lameDuck);
         flag(json, "queue_relay", queueRelay);
+        flag(json, "traces", traces);
         flag(json, "leaf_origins", leaves.understood());
         list(json, "leafnode_urls", leaves.urls());
         json.put("compression", compression.text());
@@ -278,6 +284,7 @@ public record RouteInfo(
                 new RoutePermissions(subjects(json.path("import")), subjects(json.path("export"))),
                 json.path("ldm").asBoolean(),
                 json.path("queue_relay").asBoolean(),
+                json.path("traces").asBoolean(),
                 new Leaves(json.path("leaf_origins").asBoolean(), texts(json.path("leafnode_urls"))));
     }
 

@@ -5,6 +5,10 @@ import io.penstock.broker.Connection;
 import io.penstock.broker.RoutedMessage;
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.broker.internal.ReadPause;
+import io.penstock.broker.internal.StreamTrace;
+import io.penstock.broker.sharing.HeaderBlock;
+import io.penstock.broker.tracing.MessageTrace;
+import io.penstock.broker.tracing.TraceHeaders;
 import io.penstock.broker.transport.Content;
 import io.penstock.broker.transport.Slice;
 import io.penstock.broker.transport.SocketConnection;
@@ -45,6 +49,12 @@ public final class Envelope implements RoutedMessage {
 
     /** Whether a part of it would break the lines of the wire; such a message reaches nobody. */
     private boolean broken;
+
+    /** Null unless it is traced. */
+    private MessageTrace trace;
+
+    /** The trace that began with this envelope and ends with it, or null. */
+    private MessageTrace started;
 
     Envelope(Router router) {
         this.router = router;
@@ -120,12 +130,48 @@ public final class Envelope implements RoutedMessage {
         leafCluster.set(from.leafCluster);
         reply.set(from.reply);
         content.set(from.content);
+        if (from.trace != null) {
+            trace = from.trace;
+        }
     }
 
     /** Ends its routing. */
     void release() {
         content.release();
         subjectText = null;
+        if (trace != null) {
+            MessageTrace ended = started;
+            trace = null;
+            started = null;
+            if (ended != null) {
+                ended.routed();
+            }
+        }
+    }
+
+    public void startTrace(MessageTrace begun) {
+        trace = begun;
+        started = begun;
+    }
+
+    /** Nothing that follows traces it, on this server or another. Not for the envelope that a trace began with. */
+    public void endTrace() {
+        trace = null;
+        disableTraceHeader();
+    }
+
+    void disableTraceHeader() {
+        content.setHeaders(HeaderBlock.with(headers(), TraceHeaders.DESTINATION, TraceHeaders.DISABLED));
+    }
+
+    @Override
+    public MessageTrace trace() {
+        return trace;
+    }
+
+    @Override
+    public StreamTrace traceStream(String stream) {
+        return trace == null ? null : trace.reached(stream);
     }
 
     Origin source() {
@@ -302,20 +348,35 @@ public final class Envelope implements RoutedMessage {
 
     @Override
     public int forward(Account to, String newSubject, String newReply) {
-        return forward(to, newSubject, newReply, null, false);
+        return forward(to, newSubject, newReply, null, false, null);
     }
 
     @Override
     public int forward(Account to, String newSubject, String newReply, byte[] headers) {
-        return forward(to, newSubject, newReply, headers, false);
+        return forward(to, newSubject, newReply, headers, false, null);
+    }
+
+    @Override
+    public int forward(Account to, String newSubject, String newReply, byte[] headers, MessageTrace continued) {
+        return forward(to, newSubject, newReply, headers, false, continued);
     }
 
     @Override
     public int relay(Account to, String route, String newReply) {
-        return forward(to, route, newReply, null, true);
+        return forward(to, route, newReply, null, true, null);
     }
 
-    private int forward(Account to, String newSubject, String newReply, byte[] headers, boolean keepsShown) {
+    private int forward(
+            Account to,
+            String newSubject,
+            String newReply,
+            byte[] headers,
+            boolean keepsShown,
+            MessageTrace continued) {
+        boolean endsTrace = trace != null && continued == null && !to.equals(account);
+        if (endsTrace && trace.isOnly()) {
+            return 0;
+        }
         Envelope next = router.begin();
         if (next == null) {
             return 0;
@@ -338,6 +399,11 @@ public final class Envelope implements RoutedMessage {
             }
             if (headers != null) {
                 next.content.setHeaders(headers);
+            }
+            if (endsTrace) {
+                next.endTrace();
+            } else if (continued != null) {
+                next.trace = continued;
             }
             return router.route(next);
         } finally {

@@ -318,6 +318,11 @@ public final class InterestGraph {
         return null;
     }
 
+    /** The subscriptions outside queue groups that match a literal subject, whatever their permissions. */
+    SubscriptionEntry[] plainMatches(String subject) {
+        return tree.match(subject).plain();
+    }
+
     public InternalClient.InternalSubscription watch(String subject, InternalClient.InterestWatcher watcher) {
         return watches.watch(subject, watcher);
     }

@@ -15,6 +15,12 @@ public interface LeafEndpoint extends Connection {
     /** Whether it is not told the interest of other leaf nodes. */
     boolean isIsolated();
 
+    /** The name of the server at the other end. */
+    String peerName();
+
+    /** Whether that server continues the trace of a message. */
+    boolean tracesMessages();
+
     /** What {@link LeafInterest#weight} answers for this link may have changed; from any thread. */
     void interestChanged(LeafInterest.Key key);
 

@@ -48,12 +48,13 @@ final class LeafRouter {
             // The header is for our own nodes. It names an account that the other server does not know.
             message.content().setHeaders(OriginHeader.removeFrom(message.headers()));
         }
+        TraceSteps.disableUnchecked(message);
         int reached = 0;
         for (int i = 0; i < plan.links.length; i++) {
             LeafPlan.Link link = plan.links[i];
             if (((link.plain() && !relayed) || message.choices().length(~i) > 0) && takes(link, message)) {
                 Slice subject = link.subject() == null ? message.subjectSlice() : link.subject();
-                reached += link.endpoint().deliver(lane, message, subject, ~i) ? 1 : 0;
+                reached += TraceSteps.toLeaf(lane, message, link.endpoint(), subject, ~i) ? 1 : 0;
             }
         }
         return reached;

@@ -30,6 +30,15 @@ public final class QueueChoices {
         names[count++] = queue;
     }
 
+    /** Adds a name before all others. */
+    void addFirst(int place, byte[] name) {
+        add(place, name);
+        System.arraycopy(places, 0, places, 1, count - 1);
+        System.arraycopy(names, 0, names, 1, count - 1);
+        places[0] = place;
+        names[0] = name;
+    }
+
     /** Bytes of the names chosen for the server at this place, each with a blank; 0 when there is none. */
     public int length(int place) {
         int length = 0;

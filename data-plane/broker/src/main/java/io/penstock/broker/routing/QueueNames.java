@@ -44,4 +44,16 @@ public final class QueueNames {
             }
         }
     }
+
+    /**
+     * The first name of a message on a route that the receiving node is to trace. Headers alone do not count there: they
+     * may be those of a stored message, or come from a node that has not checked the publisher's permissions.
+     */
+    static byte[] traceMark() {
+        return new byte[] {QueueRelay.MARK};
+    }
+
+    public static boolean isTraceMark(byte[] bytes, int offset, int length) {
+        return length == 1 && bytes[offset] == QueueRelay.MARK;
+    }
 }

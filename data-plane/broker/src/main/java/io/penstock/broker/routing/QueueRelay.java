@@ -37,7 +37,7 @@ public final class QueueRelay {
         choices.add(place, group.name);
         message.queues().keepRelayMarks(choices, place);
         choices.add(place, ownMark);
-        boolean sent = plan.nodes[place].server().deliver(lane, message, place);
+        boolean sent = TraceSteps.toNode(lane, message, plan.nodes[place].server(), place);
         choices.truncate(earlier);
         return sent ? 1 : 0;
     }

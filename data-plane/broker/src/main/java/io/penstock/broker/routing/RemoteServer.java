@@ -19,6 +19,11 @@ public interface RemoteServer {
     /** Whether it understands the marks of a {@link QueueRelay}. */
     boolean relaysQueues();
 
+    /** Whether it continues the trace of a message. */
+    boolean tracesMessages();
+
+    long connectionId();
+
     /**
      * Adds a message to the lane's output for this server.
      *

@@ -41,8 +41,11 @@ public final class Router {
 
     /** Takes back the envelope of the last {@link #begin}. */
     public void end(Envelope message) {
-        message.release();
-        depth--;
+        try {
+            message.release();
+        } finally {
+            depth--;
+        }
     }
 
     /** Routes a message and returns the number of receivers. */
@@ -60,6 +63,9 @@ public final class Router {
     private int deliverAll(Envelope message, DeliveryPlan plan) {
         message.setHidden(ManagementSubjects.isHidden(message));
         message.choices().clear();
+        if (message.trace() != null && !message.isHidden()) {
+            TraceSteps.denied(message);
+        }
         int receivers = 0;
         if (!message.queues().isRelayed()) {
             for (DeliveryPlan.Hop hop : plan.plain) {
@@ -119,7 +125,7 @@ public final class Router {
             DeliveryPlan.Node node = plan.nodes[i];
             if (node.server().takesFrom(message.source())
                     && (wantsAll(node, message) || message.choices().length(i) > 0)
-                    && node.server().deliver(lane, message, i)) {
+                    && TraceSteps.toNode(lane, message, node.server(), i)) {
                 reached++;
             }
         }
@@ -147,10 +153,32 @@ public final class Router {
         if (message.isHidden() && !ManagementSubjects.mayReceive(sub)) {
             return 0;
         }
+        if (message.trace() != null) {
+            return deliverTraced(message, hop);
+        }
         // A plan names remote servers and leaf links apart from its hops.
         return sub.target() instanceof SubscriptionTarget.Client client
                 ? deliverToClient(message, hop, client)
                 : deliverToHandler(message, hop, (SubscriptionTarget.Handler) sub.target());
+    }
+
+    private int deliverTraced(Envelope message, DeliveryPlan.Hop hop) {
+        lane.spend(TraceSteps.STEP_WORK);
+        if (hop.sub().target() instanceof SubscriptionTarget.Client client) {
+            return TraceSteps.toClient(message, hop, client, () -> deliverToClient(message, hop, client));
+        }
+        Envelope copy = begin();
+        if (copy == null) {
+            return 0;
+        }
+        try {
+            copy.copy(message);
+            SubscriptionTarget.Handler handler =
+                    (SubscriptionTarget.Handler) hop.sub().target();
+            return TraceSteps.toHandler(copy, hop, handler) ? deliverToHandler(copy, hop, handler) : 0;
+        } finally {
+            end(copy);
+        }
     }
 
     private int deliverToClient(Envelope message, DeliveryPlan.Hop hop, SubscriptionTarget.Client target) {

@@ -5,7 +5,11 @@ import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.MessageTarget;
 import io.penstock.broker.RoutedMessage;
 import io.penstock.broker.Subscription;
+import io.penstock.broker.sharing.ExportConfig.ResponseType;
 import io.penstock.broker.sharing.LatencyTracker.Outcome;
+import io.penstock.broker.tracing.MessageTrace;
+import io.penstock.broker.tracing.TraceHeaders;
+import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
@@ -15,6 +19,9 @@ import java.util.concurrent.ThreadLocalRandom;
 final class ServiceImport implements MessageTarget, Wiring {
     // Replies of this form are understood by JetStream as they are and lead nowhere else.
     private static final String ACK_PREFIX = "$JS.ACK.";
+
+    /** How long the events of other servers find their way back. */
+    private static final Duration TRACE_PATIENCE = Duration.ofSeconds(10);
 
     private final Account importer;
     private final Account exporter;
@@ -64,6 +71,13 @@ final class ServiceImport implements MessageTarget, Wiring {
         if (mapped == null) {
             return 0;
         }
+        MessageTrace trace = message.trace();
+        if (trace != null) {
+            trace.imported(exporter.name(), message.route(), mapped);
+            if (trace.isOnly()) {
+                return carry(message, mapped, null, requestInfo.addTo(message, spec.share(), exporter.isSystem()));
+            }
+        }
         LatencyTracker.Measurement measurement = latency == null ? null : latency.begin(message, spec.share());
         byte[] headers = requestInfo.addTo(message, spec.share(), exporter.isSystem());
         String reply = message.reply();
@@ -71,10 +85,10 @@ final class ServiceImport implements MessageTarget, Wiring {
             if (measurement != null) {
                 latency.failed(measurement, Outcome.BAD_REQUEST);
             }
-            return message.forward(exporter, mapped, reply, headers);
+            return carry(message, mapped, reply, headers);
         }
         String routed = replies.openFor(mapped, importer, reply, export, latency, measurement);
-        int reached = routed == null ? 0 : message.forward(exporter, mapped, routed, headers);
+        int reached = routed == null ? 0 : carry(message, mapped, routed, headers);
         if (reached == 0 && routed != null) {
             replies.cancel(routed);
         }
@@ -87,6 +101,33 @@ final class ServiceImport implements MessageTarget, Wiring {
     /** A leaf node can name any reply subject, and must not have the responder acknowledge the exporter's messages. */
     private static boolean isFromLeaf(RoutedMessage message) {
         return message.connection() != null && message.connection().kind() == ConnectionKind.LEAF;
+    }
+
+    /** Forwards the message. If the export allows it, its trace goes along, with a way back for the events. */
+    private int carry(RoutedMessage message, String subject, String reply, byte[] headers) {
+        MessageTrace trace = message.trace();
+        String back = trace == null || !export.allowTrace()
+                ? null
+                : replies.open(importer, trace.destination(), ResponseType.STREAM, TRACE_PATIENCE);
+        if (back == null) {
+            return message.forward(exporter, subject, reply, headers);
+        }
+        byte[] traced = HeaderBlock.with(headers, TraceHeaders.DESTINATION, back);
+        if (!trace.isOnly() && HeaderBlock.first(traced, TraceHeaders.ONLY) != null) {
+            // Beside a traceparent the header had no effect; beside a destination it would.
+            traced = HeaderBlock.with(traced, TraceHeaders.ONLY, "false");
+        }
+        int hops = trace.hops();
+        int reached = message.forward(exporter, subject, reply, traced, trace.continuedAt(back));
+        if (trace.hops() == hops) {
+            replies.cancel(back);
+        }
+        return reached;
+    }
+
+    @Override
+    public boolean takesTraces() {
+        return true;
     }
 
     @Override

@@ -202,7 +202,7 @@ public final class Sharing {
         Account to = registry.getOrCreate(importer);
         Account from = registry.getOrCreate(spec.exporter());
         if (spec.kind() == ShareKind.STREAM) {
-            return StreamImport.wire(to, from, spec.path());
+            return StreamImport.wire(to, from, spec);
         }
         ReplyRoutes routes = replies.computeIfAbsent(spec.exporter(), _ -> new ReplyRoutes(from, nanoTime));
         // Answers of other kinds have no single end that could be measured.

@@ -2,6 +2,7 @@ package io.penstock.broker.sharing;
 
 import io.penstock.broker.Account;
 import io.penstock.broker.InterestListener;
+import io.penstock.broker.SubjectRewrite;
 import io.penstock.broker.Subscription;
 import java.util.IdentityHashMap;
 
@@ -9,10 +10,11 @@ import java.util.IdentityHashMap;
  * A stream import at work: for each subscription of the importing account that meets the import, a shadow stands in the
  * exporting account.
  */
-final class StreamImport implements InterestListener, Wiring {
+final class StreamImport implements InterestListener, SubjectRewrite, Wiring {
     private final Account importer;
     private final Account exporter;
     private final SubjectPath path;
+    private final boolean allowTrace;
 
     /** Shadows by the subscription they belong to; guarded by itself. */
     private final IdentityHashMap<Subscription, Subscription> shadows = new IdentityHashMap<>();
@@ -20,14 +22,15 @@ final class StreamImport implements InterestListener, Wiring {
     /** Guarded by {@link #shadows}. */
     private boolean closed;
 
-    private StreamImport(Account importer, Account exporter, SubjectPath path) {
+    private StreamImport(Account importer, Account exporter, ImportSpec spec) {
         this.importer = importer;
         this.exporter = exporter;
-        this.path = path;
+        this.path = spec.path();
+        this.allowTrace = spec.allowTrace();
     }
 
-    static StreamImport wire(Account importer, Account exporter, SubjectPath path) {
-        StreamImport wired = new StreamImport(importer, exporter, path);
+    static StreamImport wire(Account importer, Account exporter, ImportSpec spec) {
+        StreamImport wired = new StreamImport(importer, exporter, spec);
         importer.addInterestListener(wired);
         return wired;
     }
@@ -38,7 +41,7 @@ final class StreamImport implements InterestListener, Wiring {
         if (pattern == null) {
             return;
         }
-        Subscription shadow = exporter.subscribeShadow(subscription, pattern, path::toLocal);
+        Subscription shadow = exporter.subscribeShadow(subscription, pattern, this);
         synchronized (shadows) {
             if (!closed) {
                 shadows.put(subscription, shadow);
@@ -55,6 +58,16 @@ final class StreamImport implements InterestListener, Wiring {
         synchronized (shadows) {
             shadows.remove(subscription);
         }
+    }
+
+    @Override
+    public String rewrite(String subject) {
+        return path.toLocal(subject);
+    }
+
+    @Override
+    public boolean allowsTrace() {
+        return allowTrace;
     }
 
     @Override

@@ -5,18 +5,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.Account;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.internal.InternalClient;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.penstock.broker.tracing.ContentEncoding;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
-import java.util.zip.GZIPOutputStream;
 
 /** Sends replies of system services into the account the question came from. Safe from any thread. */
 final class ReplySender {
-    private static final byte[] NO_HEADERS = {};
-    private static final byte[] GZIP_HEADERS =
-            "NATS/1.0\r\nContent-Encoding: gzip\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
     private final ServerInfo server;
 
@@ -45,8 +39,9 @@ final class ReplySender {
         if (question.reply() == null) {
             return;
         }
-        boolean gzip = question.acceptsGzip() && body.length > 0;
-        publish(question.account(), question.reply(), gzip ? GZIP_HEADERS : NO_HEADERS, gzip ? compress(body) : body);
+        ContentEncoding encoding =
+                question.acceptsGzip() && body.length > 0 ? ContentEncoding.GZIP : ContentEncoding.PLAIN;
+        publish(question.account(), question.reply(), encoding.headers(), encoding.encode(body));
     }
 
     static void publish(Account account, String subject, byte[] headers, byte[] body) {
@@ -57,16 +52,6 @@ final class ReplySender {
         InternalClient client = account.internalClient(ConnectionKind.SYSTEM);
         client.publish(subject, reply, headers, body);
         client.flush();
-    }
-
-    private static byte[] compress(byte[] body) {
-        ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try (GZIPOutputStream gzip = new GZIPOutputStream(out)) {
-            gzip.write(body);
-        } catch (IOException e) {
-            throw new UncheckedIOException("compressing in memory cannot fail", e);
-        }
-        return out.toByteArray();
     }
 
     /** Whether a header block asks for gzip. */

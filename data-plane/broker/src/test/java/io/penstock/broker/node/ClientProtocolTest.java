@@ -54,19 +54,19 @@ class ClientProtocolTest {
     }
 
     @Test
-    void refusesToTraceAndDeliversNothingThatIsOnlyToBeTraced() throws Exception {
+    void tracesAndDeliversNothingThatIsOnlyToBeTraced() throws Exception {
         try (RawClient client = server.connect()) {
             client.send("SUB traced 1\r\nSUB trace.to 2\r\n");
             String only = "NATS/1.0\r\nNats-Trace-Dest: trace.to\r\nNats-Trace-Only: true\r\n\r\n";
             assertThat(client.exchange(
                             "HPUB traced " + only.length() + " " + (only.length() + 1) + "\r\n" + only + "x\r\n"))
                     .startsWith("MSG trace.to 2 ")
-                    .contains("message tracing is not available in this version; the message was not delivered")
+                    .contains("\"sub\":\"traced\"")
                     .doesNotContain("MSG traced ");
             String both = "NATS/1.0\r\nNats-Trace-Dest: trace.to\r\n\r\n";
             assertThat(client.exchange(
                             "HPUB traced " + both.length() + " " + (both.length() + 1) + "\r\n" + both + "x\r\n"))
-                    .contains("the message was delivered without")
+                    .contains("MSG trace.to 2 ")
                     .contains("HMSG traced 1 ");
         }
     }

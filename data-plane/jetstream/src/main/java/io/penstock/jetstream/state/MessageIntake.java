@@ -119,6 +119,30 @@ final class MessageIntake {
         }
     }
 
+    /** What {@link #publish} would answer, but for a counter's new total. It changes nothing. */
+    PublishResult preview(long now, String publishedSubject, byte[] record, int headersOffset, int payloadOffset) {
+        PublishResult result = new PublishResult();
+        String subject = transformed(publishedSubject, store.state().lastSequence() + 1);
+        result.subject = subject;
+        int headersLength = payloadOffset - headersOffset;
+        int payloadLength = record.length - payloadOffset;
+        headers.parse(record, headersOffset, headersLength, false);
+        ApiError refused = PublishChecks.beforeDedupe(stream, headers, subject, headersLength, payloadLength, now);
+        result.duplicate = refused == null
+                && headers.messageId != null
+                && dedupe.holds(headers.messageId, now, stream.config().duplicateWindow());
+        if (refused == null && !result.duplicate) {
+            refused = PublishChecks.afterDedupe(stream, headers);
+        }
+        if (refused == null && !result.duplicate) {
+            refused = PublishChecks.limits(
+                    stream, headers, subject, store.sizeOf(subject.length(), headersLength, payloadLength));
+        }
+        result.refuse(refused);
+        result.stored = stream.config().retention() != RetentionPolicy.INTEREST || retention.hasInterest(subject);
+        return result;
+    }
+
     private boolean isDuplicate(long now, PublishResult result) {
         long window = stream.config().duplicateWindow();
         result.sequence = headers.messageId == null || window <= 0 ? 0 : dedupe.find(headers.messageId, now, window);

@@ -146,6 +146,11 @@ public final class StreamMachine implements Checkpointed {
         intake.publish(false, now, subject, bytes, headersOffset, headersLength, payloadOffset, payloadLength, result);
     }
 
+    /** What a publish would meet, for a message that is only traced. It changes nothing. */
+    public PublishResult preview(long now, String subject, byte[] record, int headersOffset, int payloadOffset) {
+        return intake.preview(now, subject, record, headersOffset, payloadOffset);
+    }
+
     /** Takes all messages of an atomic batch or none; the answer says which, and why. */
     public BatchResult publishBatch(long now, BatchRecord batch) {
         return intake.publishBatch(now, batch);

@@ -1,6 +1,7 @@
 package io.penstock.jetstream.stream;
 
 import io.penstock.broker.internal.InboundMessage;
+import io.penstock.broker.internal.StreamTrace;
 import io.penstock.jetstream.state.ApplyResult;
 import io.penstock.jetstream.state.BatchRecord;
 import io.penstock.jetstream.state.CounterUpdates;
@@ -11,6 +12,7 @@ import io.penstock.jetstream.state.counter.Counter;
 import io.penstock.jetstream.state.header.BatchPart;
 import io.penstock.jetstream.state.header.LegacyHeaders;
 import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.jetstream.ApiError;
 import io.penstock.protocol.jetstream.JsError;
 import java.util.function.Consumer;
 
@@ -44,6 +46,10 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim {
     private boolean met;
 
     private boolean early;
+
+    /** Null unless the message is traced. */
+    private final StreamTrace trace;
+
     private int growth;
     private StreamQuota.Verdict verdict = StreamQuota.Verdict.OPEN;
 
@@ -60,6 +66,7 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim {
         this.arrival = arrival;
         this.subject = message.subject();
         this.reply = message.reply();
+        this.trace = message.headersLength() == 0 ? null : message.traceStream(stream.name());
         this.record = record;
         this.headersOffset = headersOffset;
         this.payloadOffset = payloadOffset;
@@ -135,6 +142,38 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim {
     @Override
     public void drop() {
         stream.ingest().done(cost());
+        if (trace != null) {
+            trace.refused("the stream is moving or has no leader here; the outcome is not known");
+        }
+    }
+
+    /** Whether it must be checked and traced, but not stored. */
+    boolean isOnlyTraced() {
+        return trace != null && trace.isOnly();
+    }
+
+    /** Tells the message's trace, if it has one, that the stream refuses it. */
+    void traceRefusal(ApiError error) {
+        if (trace != null) {
+            trace.refused(error.description());
+        }
+    }
+
+    /** A part of a batch has no outcome of its own, so its trace only shows that it arrived. */
+    void traceArrival() {
+        if (trace != null) {
+            trace.taken(subject, false);
+        }
+    }
+
+    void traceOutcome(ApplyResult result) {
+        switch (result) {
+            case PublishResult published when published.error != null -> traceRefusal(published.error);
+            case PublishResult published when published.duplicate -> trace.refused("msgid is duplicate");
+            case PublishResult published -> trace.taken(published.subject, !published.stored);
+            case ApplyResult.Refused refused -> traceRefusal(refused.error());
+            case null, default -> traceRefusal(JsError.STREAM_INVALID.of());
+        }
     }
 
     /** The batch it belongs to, or null. */
@@ -165,6 +204,9 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim {
             // It moved on meanwhile, and the message follows it.
             stream.park(this);
             return;
+        }
+        if (trace != null) {
+            traceOutcome(result);
         }
         drop();
         switch (result) {

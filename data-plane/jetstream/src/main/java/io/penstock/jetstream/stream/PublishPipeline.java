@@ -15,6 +15,7 @@ import io.penstock.jetstream.state.schedule.Schedule;
 import io.penstock.protocol.binary.ByteReader;
 import io.penstock.protocol.binary.ByteWriter;
 import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.JsError;
 import java.util.function.Consumer;
 
 /**
@@ -52,7 +53,13 @@ final class PublishPipeline {
         if (writer.ingest().admit(command.cost())) {
             loop.execute(command);
             writer.ingest().slowDown(message);
-        } else if (message.reply() != null) {
+            return;
+        }
+        command.traceRefusal(JsError.STREAM_TOO_MANY_REQUESTS.of());
+        if (command.isOnlyTraced()) {
+            return;
+        }
+        if (message.reply() != null) {
             String reply = message.reply();
             loop.execute(() -> writer.replies().overloaded(reply));
         } else {
@@ -64,7 +71,30 @@ final class PublishPipeline {
         return PublishCommand.of(writer, publish, message, loop.steady());
     }
 
+    private void preview(PublishCommand command) {
+        ApiError refused = PublishLimits.check(writer, command, command.cost());
+        if (refused != null) {
+            command.traceRefusal(refused);
+        } else {
+            command.traceOutcome(writer.machine()
+                    .preview(
+                            loop.now(),
+                            command.subject(),
+                            command.record(),
+                            command.headersOffset(),
+                            command.payloadOffset()));
+        }
+        command.drop();
+    }
+
     private void publish(PublishCommand command) {
+        if (command.batch() != null || command.fast() != null) {
+            command.traceArrival();
+        }
+        if (command.isOnlyTraced()) {
+            preview(command);
+            return;
+        }
         if (ownership.state() == Ownership.State.DEPOSED || (command.met() && !takes(command))) {
             command.drop();
             return;
@@ -135,6 +165,7 @@ final class PublishPipeline {
         if (refused == null) {
             writer.write(command);
         } else {
+            command.traceRefusal(refused);
             command.drop();
             writer.refuse(command.reply(), refused);
         }

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.stream;
 
+import io.penstock.broker.internal.InternalClient.StreamHandler;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.assignment.StreamAssignment;
@@ -86,7 +87,7 @@ public final class StreamLeader implements StreamEvents {
         this.ownership = new Ownership(machine.phase());
         this.publishes =
                 new PublishPipeline(new StreamWriter(group, account, machine, admission, ownership), ownership);
-        this.subscriptions = new StreamSubscriptions(account, requests, publishes::receive);
+        this.subscriptions = new StreamSubscriptions(account, requests, (StreamHandler) publishes::receive);
         this.expiry = new ExpiryTimer(group, machine);
         this.cleanup = new DeferredCleanup(group, machine);
         this.consumers =

@@ -54,6 +54,12 @@ public final class DedupeWindow {
         return seen == null || seen.number < head ? 0 : seen.sequence;
     }
 
+    /** As {@link #find}, but changes nothing. */
+    public boolean holds(String id, long now, long window) {
+        Seen seen = head == tail ? null : shard(id).get(id);
+        return seen != null && seen.number >= head && now - seen.at < window;
+    }
+
     public void add(String id, long sequence, long now) {
         if (shards.isEmpty()) {
             chunks = new ArrayList<>();

@@ -8,6 +8,7 @@ import io.penstock.broker.internal.JetStreamLimits;
 import io.penstock.broker.sharing.ExportConfig;
 import io.penstock.broker.sharing.ImportConfig;
 import io.penstock.broker.sharing.MappingConfig;
+import io.penstock.broker.tracing.TraceSampling;
 import io.penstock.claims.KeyType;
 import io.penstock.claims.NKeys;
 import io.penstock.claims.RateLimits;
@@ -140,6 +141,7 @@ public final class AccountsReader {
         private RateLimits rates = RateLimits.NONE;
         private JetStreamLimits jetStream;
         private PermissionsConfig defaultPermissions;
+        private TraceSampling traceSampling;
 
         AccountReader(Problems problems) {
             super(problems);
@@ -163,7 +165,7 @@ public final class AccountsReader {
                 case "rate_limits" -> rates = RateLimitsReader.read(value, problems);
                 case "jetstream" -> jetStream = AccountLimitsReader.jetStream(value, problems);
                 case "default_permissions" -> defaultPermissions = PermissionsReader.read(value, problems);
-                case "msg_trace", "trace_dest" -> problems.unavailable(key, value, "message tracing is");
+                case "msg_trace", "trace_dest" -> traceSampling = TraceReader.read(value, problems);
                 default -> {
                     return false;
                 }
@@ -183,7 +185,8 @@ public final class AccountsReader {
                     mappings,
                     limits.withRates(rates),
                     jetStream,
-                    defaultPermissions);
+                    defaultPermissions,
+                    traceSampling);
         }
     }
 }
