@@ -178,4 +178,20 @@ class CounterTest {
         node.loop.runAll();
         assertThat(node.api("INFO", "").get("storage").asLong()).isBetween(limit - 50_000, limit);
     }
+
+    @Test
+    void incrementsThatStoreMuchShareAnEntryWithFewOthers() {
+        for (int i = 0; i < 100; i++) {
+            add("c." + "x".repeat(500) + i, "1");
+        }
+        create(
+                "SUM",
+                "'subjects':['sum'],'allow_msg_counter':true,'max_msgs':1,'sources':[{'name':'C','subject_transforms':[{'src':'c.*','dest':'sum'}]}]");
+        long entries = node.logOf("SUM").lastIndex();
+        for (int i = 0; i < 100; i++) {
+            node.send("sum", null, "", "Nats-Incr", "1");
+        }
+        assertThat(add("sum", "0").get("val").asText()).isEqualTo("200");
+        assertThat(node.logOf("SUM").lastIndex()).isGreaterThan(entries + 10);
+    }
 }

@@ -133,7 +133,7 @@ final class Batcher {
         lane.records.add(record);
         lane.waiters.add(waiter);
         waitingRecords++;
-        waitingBytes += weight(record);
+        waitingBytes += weight(record, waiter);
     }
 
     /** Runs this after the account's records so far have their outcome; at once when it has none on their way. */
@@ -195,12 +195,18 @@ final class Batcher {
     }
 
     private static int cost(Lane lane) {
-        return Math.max(LEAST_COST_BYTES, weight(lane.records.element()));
+        return Math.max(LEAST_COST_BYTES, weight(lane.records.element(), lane.waiters.element()));
     }
 
     /** The bytes that a record counts for: its length, or more when applying it takes longer than its length suggests. */
-    private static int weight(byte[] record) {
+    private static int weight(byte[] record, Waiter waiter) {
         int type = record[0];
+        if (type == RecordType.PUBLISH.code()) {
+            return record.length;
+        }
+        if (waiter.storedBytes() > record.length) {
+            return Math.max(record.length, (int) Math.min(FULL_BYTES, waiter.storedBytes()));
+        }
         if (type == RecordType.CONSUMER_OPS.code()) {
             return Math.clamp(
                     (long) record.length * PROGRESS_FACTOR, record.length, Math.max(record.length, FULL_BYTES));
@@ -215,9 +221,10 @@ final class Batcher {
     private void take(Lane lane, Entry entry) {
         byte[] record = lane.records.remove();
         chosen.add(record);
-        entry.waiters.add(lane.waiters.remove());
+        Waiter waiter = lane.waiters.remove();
+        entry.waiters.add(waiter);
         waitingRecords--;
-        waitingBytes -= weight(record);
+        waitingBytes -= weight(record, waiter);
         lane.taken++;
         if (lane.last != entry) {
             lane.last = entry;

@@ -15,6 +15,11 @@ public interface Waiter {
         return false;
     }
 
+    /** The bytes that applying the record stores, where that may be far more than its length; else 0. It must not change. */
+    default long storedBytes() {
+        return 0;
+    }
+
     /** The record came to a stream that is on its way to another group: nothing changed. */
     default void moving() {
         unknown(new IllegalStateException("the stream is on its way to another group"));

@@ -145,6 +145,11 @@ final class BatchCommit implements Incoming {
         return arrival;
     }
 
+    @Override
+    public long storedBytes() {
+        return stream.machine().config().allowMsgCounter() ? cost : 0;
+    }
+
     String id() {
         return id;
     }

@@ -16,6 +16,7 @@ final class FastBatchWrite implements Incoming {
     private final FastBatch batch;
     private final List<PublishCommand> messages;
     private final byte[] record;
+    private final long storedBytes;
 
     FastBatchWrite(StreamWriter stream, FastBatch batch, List<PublishCommand> messages, boolean stopAtRefusal) {
         this.stream = stream;
@@ -28,6 +29,8 @@ final class FastBatchWrite implements Incoming {
         ByteWriter out = FastBatchRecord.begin(stream.id(), stopAtRefusal, messages.size(), capacity);
         messages.forEach(message -> add(out, message));
         this.record = out.toBytes();
+        this.storedBytes =
+                messages.stream().mapToLong(PublishCommand::storedBytes).sum();
     }
 
     private static void add(ByteWriter out, PublishCommand message) {
@@ -88,6 +91,11 @@ final class FastBatchWrite implements Incoming {
     @Override
     public String reply() {
         return messages.getFirst().reply();
+    }
+
+    @Override
+    public long storedBytes() {
+        return storedBytes;
     }
 
     @Override

@@ -110,6 +110,11 @@ final class OwnWrite implements Incoming, StreamQuota.Claim {
     }
 
     @Override
+    public long storedBytes() {
+        return cost;
+    }
+
+    @Override
     public int cost() {
         return cost;
     }

@@ -230,6 +230,11 @@ public final class PublishCommand implements Incoming, StreamQuota.Claim {
         }
     }
 
+    @Override
+    public long storedBytes() {
+        return growth;
+    }
+
     long arrival() {
         return arrival;
     }
