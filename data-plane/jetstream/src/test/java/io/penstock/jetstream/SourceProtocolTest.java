@@ -174,4 +174,22 @@ class SourceProtocolTest {
         deliver(1, 1);
         assertThat(Stored.payloads(node.stream("T"))).containsExactly("1");
     }
+
+    @Test
+    void waitsMinutesOnASlowLinkButNotOnOneThatIsDown() {
+        for (int session = 0; session < 8; session++) {
+            for (int tick = 0; tick < 1_000 && api.messages.isEmpty(); tick++) {
+                node.loop.advance(SECOND / 4);
+            }
+            accept(api.take());
+        }
+        node.loop.advance(170 * SECOND);
+        deliver(1, 1);
+        assertThat(Stored.payloads(node.stream("T"))).containsExactly("1");
+        api.close();
+        node.loop.advance(3 * SECOND);
+        TestingNode.Inbox back = node.inbox("far.API.>");
+        node.loop.advance(SECOND);
+        assertThat(back.messages).hasSize(1);
+    }
 }

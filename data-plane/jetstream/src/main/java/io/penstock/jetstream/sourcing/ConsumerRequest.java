@@ -162,6 +162,11 @@ final class ConsumerRequest {
                 : subject("DELETE", "." + Subjects.toUtf8(consumer.name));
     }
 
+    /** The subject of a request for the consumer. Nobody listens on it while the link to an external origin is down. */
+    String requestSubject() {
+        return create(new Start(0, null), IDENTITY_LEVEL, "", "").subject();
+    }
+
     private String subject(String verb, String rest) {
         return Subjects.fromUtf8(api() + ".CONSUMER." + verb + "." + config.name() + rest);
     }

@@ -22,7 +22,10 @@ final class SourceLink {
 
     private static final int MAX_SILENT_TICKS = 48;
 
-    /** A session of this many ticks shows that the link is not slow. */
+    /** A large message can take minutes on a slow link to an external origin. */
+    private static final int MAX_EXTERNAL_SILENT_TICKS = 1_200;
+
+    /** After so many ticks of a session, the limit follows the longest silence that they had. */
     private static final int PROVEN_TICKS = 240;
 
     /** Ticks until the next attempt after an error. */
@@ -68,6 +71,7 @@ final class SourceLink {
     private int silentTicks;
     private int silenceLimit = SILENT_TICKS;
     private int heardTicks;
+    private int longestSilence;
     private String flowReply = "";
     private int flowAnswers;
 
@@ -116,20 +120,32 @@ final class SourceLink {
         if (!listen() && ++silentTicks >= silenceLimit) {
             if (heardTicks == 0) {
                 // On a slow link the first message may take longer, and each new session would begin with it again.
-                silenceLimit = Math.min(MAX_SILENT_TICKS, silenceLimit * 2);
+                silenceLimit = bounded(silenceLimit * 2);
                 originStall = new Stall(
                         Stall.Reason.ORIGIN_UNREACHABLE, requests.failure("nothing arrives on the deliver subject"));
             }
             disconnect();
             return;
         }
-        if (heardTicks > 0 && ++heardTicks >= PROVEN_TICKS) {
-            heardTicks = 1;
+        if (silentTicks >= SILENT_TICKS && !stream.account().hasInterest(requests.requestSubject())) {
+            // The link is down, not slow.
             silenceLimit = SILENT_TICKS;
+            disconnect();
+            return;
+        }
+        longestSilence = Math.max(longestSilence, silentTicks);
+        if (heardTicks > 0 && ++heardTicks >= PROVEN_TICKS && silentTicks == 0) {
+            silenceLimit = longestSilence < SILENT_TICKS ? SILENT_TICKS : bounded(longestSilence * 2);
+            heardTicks = 1;
+            longestSilence = 0;
         }
         if (silentTicks == 0) {
             noteIfComplete();
         }
+    }
+
+    private int bounded(int ticks) {
+        return Math.min(ticks, source.config().external() == null ? MAX_SILENT_TICKS : MAX_EXTERNAL_SILENT_TICKS);
     }
 
     /** Answers whether the origin was heard since the last call. */
