@@ -11,6 +11,7 @@ import picocli.CommandLine.Command;
             CoreCommand.class,
             JetStreamCommand.class,
             ClusterCommand.class,
+            EdgeCommand.class,
             ShapesCommand.class,
             NeighboursCommand.class,
             MemoryCommand.class,

@@ -73,6 +73,16 @@ final class ServerProcess implements AutoCloseable {
         return Proc.cpuNanos(process.pid());
     }
 
+    void awaitLog(String text) throws IOException {
+        long begin = System.nanoTime();
+        while (!Files.readString(folder.resolve("server.log")).contains(text)) {
+            if (System.nanoTime() - begin > START_LIMIT_NANOS) {
+                throw new IOException("the server never logged \"" + text + "\"");
+            }
+            LockSupport.parkNanos(20 * POLL_NANOS);
+        }
+    }
+
     /** Resident memory in MiB. */
     long residentMib() throws IOException {
         return Proc.residentMib(process.pid());

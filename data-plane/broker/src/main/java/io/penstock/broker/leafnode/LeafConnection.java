@@ -15,6 +15,7 @@ import io.penstock.broker.UserLimits;
 import io.penstock.broker.client.AccountConnection;
 import io.penstock.broker.client.TlsStart;
 import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.broker.internal.ReadPause;
 import io.penstock.broker.leaf.LeafCompression;
 import io.penstock.broker.leaf.LeafPeer;
 import io.penstock.broker.permission.DenyFilter;
@@ -26,7 +27,6 @@ import io.penstock.broker.routing.AccountLane;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.routing.LeafEndpoint;
 import io.penstock.broker.routing.LeafInterest;
-import io.penstock.broker.transport.ChannelSettings;
 import io.penstock.broker.transport.ErrorText;
 import io.penstock.broker.transport.Lane;
 import io.penstock.broker.transport.LoopLane;
@@ -45,9 +45,6 @@ import org.slf4j.LoggerFactory;
 public final class LeafConnection extends AccountConnection implements LeafEndpoint {
     private static final Logger LOG = LoggerFactory.getLogger(LeafConnection.class);
     private static final String INPUT = "leaf";
-
-    /** Messages are handed over in pieces of about this size, between which a PING or PONG can go. */
-    private static final int TRANSFER_BYTES = 32 * 1024;
 
     final LeafContext context;
     final LeafSession session;
@@ -83,7 +80,7 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
             ConnectionType type,
             String host,
             Handshake handshake) {
-        ChannelSettings.shortenQueues(channel);
+
         ConnectionInfo info = new ConnectionInfo(
                 context.node().nextId(),
                 ConnectionKind.LEAF,
@@ -126,6 +123,12 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
                 .addBefore(INPUT, "decompress", decoder)
                 .addBefore(INPUT, "compress", new FrameEncoder(this::nextLevel));
         input().setDecoder(decoder);
+        // What came behind the INFO in the same read is framed already.
+        ReadPause pause = pauseInput();
+        lane.loop.execute(() -> {
+            ((LeafInput) input()).decodeDeferred(decoder);
+            pause.resume();
+        });
     }
 
     CompressionMode compressionLevel() {
@@ -220,7 +223,7 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
         }
         Outbox outbox = from.outbox(this);
         LeafEncoder.write(outbox, message, subject, place, headers);
-        outbox.passFrom(TRANSFER_BYTES);
+        outbox.passFrom(watch.pieceBytes());
         return true;
     }
 
@@ -240,6 +243,7 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
     @Override
     public void beforeTake(Transfer transfer) {
         session.feed.drain();
+        watch.widenIfFast();
     }
 
     @Override

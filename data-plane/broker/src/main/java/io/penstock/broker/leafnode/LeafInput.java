@@ -45,6 +45,11 @@ final class LeafInput extends InputHandler {
         return link.session.heldBytes();
     }
 
+    /** Hands the input that waits to a decoder that was put before this handler meanwhile. */
+    void decodeDeferred(S2Decoder decoder) {
+        decoder.prepend(takeDeferred());
+    }
+
     @Override
     protected void report(Throwable cause) {
         link.log("the leaf link failed: {}", cause.toString());

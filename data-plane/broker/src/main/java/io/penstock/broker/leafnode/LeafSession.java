@@ -127,8 +127,9 @@ final class LeafSession implements RouteSink {
         if (!throttle.admitConnect(account, login.limits().rates())) {
             return false;
         }
-        if (!memory.bind(account, login.identity(), link.request())
-                || !memory.tryCharge(LINK_BYTES + terms.rules().bytes())) {
+        Identity.Grant grant = login.identity().grant();
+        long bytes = LINK_BYTES + terms.rules().bytes() + (grant == null ? 0 : 2L * grant.bytes());
+        if (!memory.bind(account, login.identity(), link.request()) || !memory.tryCharge(bytes)) {
             link.fail(ClosedReason.SUBSCRIPTION_MEMORY_EXCEEDED, ErrorText.ACCOUNT_CONNECTIONS);
             return false;
         }

@@ -224,8 +224,11 @@ public final class Leaves implements LeafNodes {
     @Override
     public void authenticateAgain() {
         for (LeafConnection link : context.links().all()) {
-            // The users of JWTs follow their account's claims instead.
-            if (link.isConnected() && link.terms().accepted() && link.identity().jwt() == null) {
+            // The users of JWTs follow their account's claims instead, and a callout is not asked twice.
+            if (link.isConnected()
+                    && link.terms().accepted()
+                    && link.identity().jwt() == null
+                    && link.identity().grant() == null) {
                 AcceptHandshake.authenticate(context, link, result -> follow(link, result));
             }
         }

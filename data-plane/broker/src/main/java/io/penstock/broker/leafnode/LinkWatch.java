@@ -1,6 +1,7 @@
 package io.penstock.broker.leafnode;
 
 import io.netty.util.concurrent.ScheduledFuture;
+import io.penstock.broker.transport.ChannelSettings;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
@@ -21,6 +22,11 @@ final class LinkWatch {
 
     private static final int MUCH_BYTES = 256 * 1024;
 
+    /** The pieces of output between which a PING or PONG can go, on a link that sends little and on one that sends much. */
+    private static final int SMALL_PIECE = 4 * 1024;
+
+    private static final int LARGE_PIECE = 128 * 1024;
+
     private final LeafConnection link;
     private ScheduledFuture<?> timer;
     private long aliveAt;
@@ -30,6 +36,7 @@ final class LinkWatch {
     private long progress;
     private boolean hadBacklog;
     private volatile long roundTrip;
+    private volatile int pieceBytes;
 
     LinkWatch(LeafConnection link) {
         this.link = link;
@@ -37,6 +44,7 @@ final class LinkWatch {
 
     void start() {
         if (!link.isClosing()) {
+            setPiece(SMALL_PIECE);
             aliveAt = System.nanoTime();
             ping(aliveAt);
             schedule();
@@ -71,10 +79,32 @@ final class LinkWatch {
         if (now - pingedAt >= interval() || (busy && !awaitingPong)) {
             ping(now);
         }
+        setPiece(isSendingMuch() ? LARGE_PIECE : SMALL_PIECE);
         received = 0;
         progress = sent;
         hadBacklog = link.pendingBytes() > 0;
         schedule();
+    }
+
+    /** From any thread. */
+    int pieceBytes() {
+        return pieceBytes;
+    }
+
+    /** Lets a link that has just become busy use large pieces before the next tick. */
+    void widenIfFast() {
+        if (pieceBytes == SMALL_PIECE && isSendingMuch()) {
+            setPiece(LARGE_PIECE);
+        }
+    }
+
+    private void setPiece(int bytes) {
+        if (pieceBytes != bytes) {
+            pieceBytes = bytes;
+            if (link.channel().isActive()) {
+                ChannelSettings.limitUnsent(link.channel(), bytes);
+            }
+        }
     }
 
     private void ping(long now) {

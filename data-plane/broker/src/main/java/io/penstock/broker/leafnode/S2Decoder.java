@@ -75,6 +75,14 @@ final class S2Decoder extends ChannelInboundHandlerAdapter implements InputHandl
         }
     }
 
+    /** Takes bytes that came before all that it has; while parsing is stopped. */
+    void prepend(ByteBuf earlier) {
+        if (earlier.isReadable()) {
+            ByteBuf all = Unpooled.buffer(earlier.readableBytes()).writeBytes(earlier);
+            kept = kept == null ? all : all.writeBytes(kept);
+        }
+    }
+
     @Override
     public long backlog() {
         return kept == null ? 0 : kept.capacity();

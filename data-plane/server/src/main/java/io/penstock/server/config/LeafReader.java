@@ -135,7 +135,7 @@ final class LeafReader extends BlockReader {
         UserReader block = new UserReader(true);
         block.readAll(Values.block("authorization", value));
         draft.account = block.account;
-        if (block.name != null || block.nkey != null) {
+        if (block.name != null || block.nkey != null || block.password != null) {
             if (!draft.users.isEmpty()) {
                 throw new ConfigException(value.position(), "can not have a single user/pass and a users array");
             }

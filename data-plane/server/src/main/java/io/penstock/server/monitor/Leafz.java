@@ -3,6 +3,7 @@ package io.penstock.server.monitor;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.Connection;
+import io.penstock.broker.ConnectionType;
 import io.penstock.broker.LeafNodes;
 import io.penstock.broker.leaf.LeafListener;
 import io.penstock.broker.leaf.LeafOptions;
@@ -68,6 +69,7 @@ final class Leafz implements Page {
                             .toList());
         }
         entry.put("compression", link.compression().text());
+        Nodes.flagIfSet(entry, "websocket", connection.type() == ConnectionType.LEAFNODE_WS);
         // The rest is not in the page of nats-server.
         entry.put("start", connection.started().toString());
         entry.put("pending_bytes", connection.pendingBytes());

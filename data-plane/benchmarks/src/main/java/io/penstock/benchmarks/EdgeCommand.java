@@ -1,0 +1,131 @@
+package io.penstock.benchmarks;
+
+import io.penstock.benchmarks.NatsBench.Figures;
+import io.penstock.benchmarks.Report.Round;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** Leaf links: throughput between two servers of one make, and the memory of idle links. */
+@Command(
+        name = "edge",
+        mixinStandardHelpOptions = true,
+        description = "Cases: throughput (nats bench over a leaf link), idle (memory of 1,000 leaf links).")
+final class EdgeCommand implements Callable<Integer> {
+    /** @param upwards whether the edge publishes */
+    private record Scenario(String name, boolean upwards, int size, int messages) {}
+
+    private static final List<Scenario> SCENARIOS = List.of(
+            new Scenario("leaf edge to hub 128 B", true, 128, 3_000_000),
+            new Scenario("leaf hub to edge 128 B", false, 128, 3_000_000),
+            new Scenario("leaf edge to hub 1 KiB", true, 1024, 1_000_000));
+
+    private static final int WARM_UP_RUNS = 2;
+    private static final int IDLE_LINKS = 1000;
+
+    @Mixin
+    private Servers servers;
+
+    @Mixin
+    private Selection selection;
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        List<String> cases = selection.of(List.of("throughput", "idle"), name -> name);
+        if (cases.contains("throughput")) {
+            throughput();
+        }
+        if (cases.contains("idle")) {
+            int links = selection.scaled(IDLE_LINKS);
+            for (Side side : Side.values()) {
+                idle(side, links, links);
+                idle(side, links, 1);
+            }
+        }
+        return 0;
+    }
+
+    private static String listener(int port) {
+        return "leafnodes { listen: \"127.0.0.1:" + port + "\", authorization { timeout: 30 } }\n";
+    }
+
+    private static String remote(int port) {
+        return "leafnodes { remotes: [{url: \"nats://127.0.0.1:" + port + "\", first_info_timeout: 30s}] }\n";
+    }
+
+    private void throughput() throws IOException, InterruptedException {
+        Report report = new Report();
+        int ourPort = ServerProcess.freePort();
+        int theirPort = ServerProcess.freePort();
+        try (ServerProcess ourHub = ServerProcess.start(servers.executable(Side.OURS), listener(ourPort));
+                ServerProcess theirHub = ServerProcess.start(servers.executable(Side.REFERENCE), listener(theirPort));
+                ServerProcess ourEdge = ServerProcess.start(servers.executable(Side.OURS), remote(ourPort));
+                ServerProcess theirEdge = ServerProcess.start(servers.executable(Side.REFERENCE), remote(theirPort))) {
+            ourHub.awaitLog("Leafnode connection created for account");
+            theirHub.awaitLog("Leafnode connection created");
+            for (Scenario scenario : SCENARIOS) {
+                for (int i = 0; i < WARM_UP_RUNS; i++) {
+                    run(ourHub, ourEdge, scenario);
+                }
+                run(theirHub, theirEdge, scenario);
+                for (int round = 0; round < servers.rounds(); round++) {
+                    report.add(scenario.name(), Side.OURS, run(ourHub, ourEdge, scenario));
+                    report.add(scenario.name(), Side.REFERENCE, run(theirHub, theirEdge, scenario));
+                }
+            }
+        }
+        report.print();
+    }
+
+    /** The CPU time is that of both servers. */
+    private Round run(ServerProcess hub, ServerProcess edge, Scenario scenario)
+            throws IOException, InterruptedException {
+        ServerProcess from = scenario.upwards() ? edge : hub;
+        ServerProcess to = scenario.upwards() ? hub : edge;
+        int messages = selection.scaled(scenario.messages());
+        String shape = " bench.leaf --size " + scenario.size() + " --msgs " + messages + " --clients 1";
+        NatsBench subscriber = NatsBench.start(servers.cli(), to.url(), "sub" + shape);
+        CoreCommand.awaitSubscribers(to);
+        long cpu = hub.cpuNanos() + edge.cpuNanos();
+        Figures published =
+                NatsBench.start(servers.cli(), from.url(), "pub" + shape).await();
+        Figures received = subscriber.await();
+        long used = hub.cpuNanos() + edge.cpuNanos() - cpu;
+        return new Round(Math.min(published.rate(), received.rate()), (double) used / messages, 0);
+    }
+
+    /** Links of one account are told each other's interest, so their cost grows with the square of their number. */
+    private void idle(Side side, int links, int accounts) throws IOException, InterruptedException {
+        int port = ServerProcess.freePort();
+        String users = IntStream.range(0, accounts)
+                .mapToObj(i -> "A%1$d { users: [{user: u%1$d, password: p}] }".formatted(i))
+                .collect(Collectors.joining("\n", "accounts {\n", "\n}\n"));
+        try (ServerProcess hub = ServerProcess.start(servers.executable(side), listener(port) + users);
+                IdleLeaves leaves = new IdleLeaves(port)) {
+            hub.awaitLog("Server is ready");
+            long before = hub.residentMib();
+            for (int i = 0; i < links; i++) {
+                leaves.add("u" + i % accounts);
+            }
+            Duration rest = selection.seconds(30);
+            long cpu = hub.cpuNanos();
+            Thread.sleep(rest);
+            long after = hub.residentMib();
+            System.out.printf(
+                    "%-9s %,d of %,d idle links open in %,d accounts: resident %d to %d MiB, %,d KiB a link, %.1f %% of a core%n",
+                    Servers.plain(side),
+                    leaves.open(),
+                    links,
+                    accounts,
+                    before,
+                    after,
+                    (after - before) * 1024 / links,
+                    100.0 * (hub.cpuNanos() - cpu) / rest.toNanos());
+        }
+    }
+}

@@ -1,0 +1,234 @@
+package io.penstock.server;
+
+import static io.penstock.server.TestingProgram.OURS;
+import static io.penstock.server.TestingProgram.REFERENCE;
+import static io.penstock.server.TestingSites.PATIENCE;
+import static io.penstock.server.TestingSites.await;
+import static io.penstock.server.TestingSites.awaitLinks;
+import static io.penstock.server.TestingSites.bytes;
+import static io.penstock.server.TestingSites.settle;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.nats.client.Connection;
+import io.nats.client.JetStreamManagement;
+import io.nats.client.KeyValueOptions;
+import io.nats.client.Message;
+import io.nats.client.PushSubscribeOptions;
+import io.nats.client.Subscription;
+import io.nats.client.api.KeyValueConfiguration;
+import io.nats.client.api.Mirror;
+import io.nats.client.api.RetentionPolicy;
+import io.nats.client.api.Source;
+import io.nats.client.api.StreamConfiguration;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** JetStream across a link to a real nats-server, with each of the two as the hub. */
+@Tag("wire")
+class LeafJetStreamWireTest {
+    private static final int SLOW_BYTES_PER_SECOND = 50_000 / 8;
+
+    private final int port = TestingPorts.free(1).getFirst();
+
+    @TempDir
+    Path directory;
+
+    private TestingSites sites;
+
+    @BeforeEach
+    void open() {
+        sites = new TestingSites(directory);
+    }
+
+    @AfterEach
+    void close() {
+        sites.close();
+    }
+
+    private static String withDomain(String domain) {
+        return """
+                jetstream { store_dir: "@STORE@", domain: %s }
+                accounts { A { jetstream: enabled, users: [{user: a, password: p}] }, SYS { users: [{user: sys, password: p}] } }
+                system_account: SYS
+                """.formatted(domain);
+    }
+
+    private String listener() {
+        return "leafnodes { listen: \"127.0.0.1:%d\", no_advertise: true, authorization { timeout: 30 } }\n"
+                .formatted(port);
+    }
+
+    private static String remote(String user, int to, String more) {
+        return "leafnodes { remotes: [{url: \"nats://%s:p@127.0.0.1:%d\", ignore_discovered_servers: true, first_info_timeout: 30s, %s}] }\n"
+                .formatted(user, to, more);
+    }
+
+    private static TestingProgram other(TestingProgram program) {
+        return program == OURS ? REFERENCE : OURS;
+    }
+
+    /** Makes stream {@code name} at the origin, and a mirror and a source of it on the other side. */
+    private static void copy(String name, String domain, Connection origin, Connection target) throws Exception {
+        origin.jetStreamManagement()
+                .addStream(StreamConfiguration.builder()
+                        .name(name)
+                        .subjects(name + ".*")
+                        .build());
+        JetStreamManagement there = target.jetStreamManagement();
+        there.addStream(StreamConfiguration.builder()
+                .name(name + "M")
+                .mirror(Mirror.builder().name(name).domain(domain).build())
+                .build());
+        there.addStream(StreamConfiguration.builder()
+                .name(name + "S")
+                .sources(Source.builder().name(name).domain(domain).build())
+                .build());
+    }
+
+    private static long stored(Connection at, String stream) throws Exception {
+        return at.jetStreamManagement().getStreamInfo(stream).getStreamState().getMsgCount();
+    }
+
+    private static void assertCopied(Connection at, String stream, String subjects, int count) throws Exception {
+        await(count + " messages in " + stream, () -> stored(at, stream) >= count);
+        assertThat(stored(at, stream)).isEqualTo(count);
+        Subscription all = at.jetStream()
+                .subscribe(
+                        null,
+                        PushSubscribeOptions.builder().stream(stream)
+                                .ordered(true)
+                                .build());
+        for (int i = 0; i < count; i++) {
+            Message message = all.nextMessage(PATIENCE);
+            assertThat(message.getSubject() + " " + new String(message.getData(), StandardCharsets.UTF_8))
+                    .isEqualTo(subjects + "." + i % 3 + " " + i);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void copiesEveryMessageOnceAndInOrderOverALinkThatIsCut(TestingProgram asHub) throws Exception {
+        TestingLink link = sites.keep(new TestingLink(port, 0));
+        TestingNode hubNode = sites.start(asHub, "hub", withDomain("hub") + listener());
+        Connection hub = sites.connect(hubNode, "a");
+        Connection edge = sites.connect(
+                sites.start(other(asHub), "edge", withDomain("edge") + remote("a", link.port(), "account: A")), "a");
+        settle(hub, edge);
+        settle(edge, hub);
+        assertDomainsApart(hub, "hub", edge, "edge");
+        assertDomainsApart(edge, "edge", hub, "hub");
+        copy("UP", "edge", edge, hub);
+        copy("DOWN", "hub", hub, edge);
+
+        int count = 3000;
+        List<CompletableFuture<?>> acks = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            acks.add(edge.jetStream().publishAsync("UP." + i % 3, bytes(Integer.toString(i))));
+            acks.add(hub.jetStream().publishAsync("DOWN." + i % 3, bytes(Integer.toString(i))));
+            if (i == count / 6) {
+                await("a flow both ways", () -> stored(hub, "UPM") > 0 && stored(edge, "DOWNM") > 0);
+            } else if (i == count / 3) {
+                link.cut();
+                awaitLinks(hubNode, 0);
+            } else if (i == count * 2 / 3) {
+                link.restore();
+            }
+        }
+        CompletableFuture.allOf(acks.toArray(CompletableFuture<?>[]::new)).get(60, TimeUnit.SECONDS);
+
+        for (String kind : List.of("M", "S")) {
+            assertCopied(hub, "UP" + kind, "UP", count);
+            assertCopied(edge, "DOWN" + kind, "DOWN", count);
+        }
+    }
+
+    private static void assertDomainsApart(Connection owner, String domain, Connection visitor, String visitorsDomain)
+            throws Exception {
+        owner.keyValueManagement()
+                .create(KeyValueConfiguration.builder().name(domain).build());
+        visitor.keyValue(domain, KeyValueOptions.builder().jsDomain(domain).build())
+                .put("k", "v");
+        visitor.publish("$KV." + domain + ".k", bytes("must not cross"));
+        visitor.publish("$JS.API.STREAM.DELETE.KV_" + domain, "nowhere", null);
+        settle(visitor, owner);
+
+        assertThat(owner.keyValue(domain).get("k").getValueAsString()).isEqualTo("v");
+        assertThat(visitor.keyValue(
+                                domain,
+                                KeyValueOptions.builder().jsDomain(domain).build())
+                        .get("k")
+                        .getValueAsString())
+                .isEqualTo("v");
+        assertThat(visitor.jetStreamManagement().getAccountStatistics().getDomain())
+                .isEqualTo(visitorsDomain);
+    }
+
+    /** nats-server gives up after 6 s without a PONG. Our backlog takes longer; its own has one long message. */
+    @ParameterizedTest
+    @EnumSource
+    void aBacklogCrossesALinkOf50KilobitsWithoutAReconnect(TestingProgram asOrigin) throws Exception {
+        TestingLink link = sites.keep(new TestingLink(port, SLOW_BYTES_PER_SECOND));
+        String pings = "ping_interval: 1s\nping_max: 5\n";
+        TestingNode hubNode = sites.start(asOrigin, "hub", withDomain("hub") + listener() + pings);
+        TestingNode edgeNode = sites.start(
+                other(asOrigin),
+                "edge",
+                withDomain("edge") + remote("a", link.port(), "account: A, compression: off") + pings);
+        Connection hub = sites.connect(hubNode, "a");
+        Connection edge = sites.connect(edgeNode, "a");
+        hub.jetStreamManagement()
+                .addStream(StreamConfiguration.builder().name("BIG").build());
+        int count = asOrigin == OURS ? 80 : 5;
+        for (int i = 0; i < count; i++) {
+            hub.jetStream().publish("BIG", new byte[asOrigin == REFERENCE && i == 0 ? 3 * SLOW_BYTES_PER_SECOND : 600]);
+        }
+        settle(edge, hub);
+        edge.jetStreamManagement()
+                .addStream(StreamConfiguration.builder()
+                        .name("COPY")
+                        .mirror(Mirror.builder().name("BIG").domain("hub").build())
+                        .build());
+
+        await("the backlog", () -> stored(edge, "COPY") == count);
+        assertThat(hubNode.log() + edgeNode.log()).doesNotContain("Leafnode connection closed");
+    }
+
+    /** LEA-05, with an account that has no JetStream of its own, and the refusal of an extension. */
+    @Test
+    void reachesADomainAgainAfterRestartsAndRefusesToExtendOne() throws Exception {
+        String hubText = withDomain("hub").replace("SYS {", "B { users: [{user: b, password: p}] }, SYS {") + listener()
+                + "default_js_domain { B: edge }";
+        String edgeText = withDomain("edge") + remote("b", port, "account: A");
+        TestingNode hub = sites.start(OURS, "hub", hubText);
+        TestingNode edge = sites.start(REFERENCE, "edge", edgeText);
+        Connection before = sites.connect(hub, "b");
+        settle(before, sites.connect(edge, "a"));
+        before.jetStreamManagement()
+                .addStream(StreamConfiguration.builder()
+                        .name("WQ")
+                        .retentionPolicy(RetentionPolicy.WorkQueue)
+                        .build());
+
+        edge.terminate();
+        edge.awaitExit();
+        Connection there = sites.connect(sites.start(REFERENCE, "edge", edgeText), "a");
+        hub.close();
+        Connection after = sites.connect(sites.start(OURS, "hub", hubText), "b");
+        settle(after, there);
+
+        assertThat(after.jetStream().publish("WQ", bytes("job")).getDomain()).isEqualTo("edge");
+        sites.start(REFERENCE, "twin", withDomain("hub") + remote("sys", port, "account: SYS"))
+                .awaitLog("extending a JetStream domain over a leaf link is not available");
+    }
+}
