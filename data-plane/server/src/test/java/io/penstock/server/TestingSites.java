@@ -68,6 +68,7 @@ final class TestingSites implements AutoCloseable {
         Awaitility.await(what)
                 .atMost(PATIENCE)
                 .pollInSameThread()
+                .ignoreExceptions()
                 .pollDelay(Duration.ZERO)
                 .pollInterval(Duration.ofMillis(20))
                 .until(condition);

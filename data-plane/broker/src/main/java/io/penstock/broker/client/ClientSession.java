@@ -208,9 +208,8 @@ public final class ClientSession implements ProtocolSink {
         if (!throttle.admitConnect(bound, accepted.limits().rates())) {
             return;
         }
-        Identity.Grant grant = identity.grant();
-        if (!connection.memory.bind(bound, identity, request)
-                || (grant != null && !connection.memory.tryCharge(2L * grant.bytes()))) {
+
+        if (!connection.memory.bind(bound, identity, request)) {
             connection.close(ClosedReason.SUBSCRIPTION_MEMORY_EXCEEDED, ErrorText.ACCOUNT_CONNECTIONS);
             return;
         }

@@ -36,7 +36,13 @@ public final class SubscriptionMemory implements MemoryHolder {
         if (!exempt) {
             share.add(this);
         }
-        return tryCharge(CONNECTION_BYTES + 2L * (length(request.jwt()) + length(request.name())));
+        return tryCharge(CONNECTION_BYTES
+                + 2L
+                        * (length(request.jwt())
+                                + length(request.name())
+                                + (identity.grant() == null
+                                        ? 0
+                                        : identity.grant().bytes())));
     }
 
     private static int length(String text) {

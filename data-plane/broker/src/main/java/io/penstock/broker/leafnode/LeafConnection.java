@@ -46,6 +46,9 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
     private static final Logger LOG = LoggerFactory.getLogger(LeafConnection.class);
     private static final String INPUT = "leaf";
 
+    /** The heap bytes of the tables that the better levels of compression need. */
+    private static final int SEARCH_BYTES = 128 * 1024;
+
     final LeafContext context;
     final LeafSession session;
     final LinkWatch watch;
@@ -62,6 +65,7 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
 
     private volatile AuthResult.Accepted login =
             new AuthResult.Accepted(null, Identity.ANONYMOUS, Permissions.ALL, UserLimits.UNLIMITED);
+    private boolean searchCharged;
     private volatile boolean reportedLarge;
 
     private LeafConnection(
@@ -138,7 +142,11 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
     /** The other side decides how long a round trip seems, so it must not get the costly levels for much data. */
     private CompressionMode nextLevel() {
         CompressionMode level = compressionLevel();
-        return level != CompressionMode.UNCOMPRESSED && watch.isSendingMuch() ? CompressionMode.FAST : level;
+        if (level != CompressionMode.BETTER && level != CompressionMode.BEST) {
+            return level;
+        }
+        searchCharged = searchCharged || session.memory.tryCharge(SEARCH_BYTES);
+        return searchCharged && !watch.isSendingMuch() ? level : CompressionMode.FAST;
     }
 
     void setRequest(ConnectRequest said) {

@@ -44,10 +44,11 @@ final class LeafSession implements RouteSink {
     final LeafPublisher publisher;
     final LeafSubscriptions subscriptions;
     final LeafFeed feed;
+    final SubscriptionMemory memory;
 
     private final LeafConnection link;
     private final LeafContext context;
-    private final SubscriptionMemory memory;
+
     private final RateThrottle throttle;
 
     /** Ends the handshake, and later the login. */
@@ -127,8 +128,8 @@ final class LeafSession implements RouteSink {
         if (!throttle.admitConnect(account, login.limits().rates())) {
             return false;
         }
-        Identity.Grant grant = login.identity().grant();
-        long bytes = LINK_BYTES + terms.rules().bytes() + (grant == null ? 0 : 2L * grant.bytes());
+
+        long bytes = LINK_BYTES + terms.rules().bytes();
         if (!memory.bind(account, login.identity(), link.request()) || !memory.tryCharge(bytes)) {
             link.fail(ClosedReason.SUBSCRIPTION_MEMORY_EXCEEDED, ErrorText.ACCOUNT_CONNECTIONS);
             return false;

@@ -34,6 +34,13 @@ public final class FrameEncoder extends MessageToByteEncoder<ByteBuf> {
         this.level = level;
     }
 
+    /** Room for all frames at once, since a buffer that grows is copied. */
+    @Override
+    protected ByteBuf allocateBuffer(ChannelHandlerContext context, ByteBuf in, boolean preferDirect) {
+        int chunks = in.readableBytes() / SearchingEncoder.BLOCK_BYTES + 1;
+        return context.alloc().ioBuffer(in.readableBytes() + chunks * S2Frames.CHUNK_HEADER_BYTES);
+    }
+
     @Override
     protected void encode(ChannelHandlerContext context, ByteBuf in, ByteBuf out) {
         if (!started) {

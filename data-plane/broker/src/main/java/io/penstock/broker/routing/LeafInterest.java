@@ -40,15 +40,22 @@ public final class LeafInterest {
 
     private enum Source {
         /** Clients, handlers, shadows and mappings of this node. */
-        LOCAL,
+        LOCAL(0),
         /** The same on other nodes. */
-        ROUTED,
+        ROUTED(1),
         /** Links of which this node is the hub. */
-        LEAF,
+        LEAF(2),
         /** Links of which this node is the spoke. */
-        HUB,
+        HUB(3),
         /** Links of other nodes. */
-        ROUTED_LEAF
+        ROUTED_LEAF(4);
+
+        /** Its place in the arrays of counts. */
+        final int slot;
+
+        Source(int slot) {
+            this.slot = slot;
+        }
     }
 
     private static final Source[] SOURCES = Source.values();
@@ -130,7 +137,7 @@ public final class LeafInterest {
             tallies.put(key, tally);
             memory.charge(TALLY_BYTES);
         }
-        tally.all[source.ordinal()] += change;
+        tally.all[source.slot] += change;
         if (cluster != null) {
             addFrom(cluster, tally, source, change);
         }
@@ -153,7 +160,7 @@ public final class LeafInterest {
             tally.byCluster = HashMap.newHashMap(1);
         }
         long[] counts = tally.byCluster.computeIfAbsent(cluster, _ -> new long[SOURCES.length]);
-        counts[source.ordinal()] += change;
+        counts[source.slot] += change;
         if (isZero(counts)) {
             tally.byCluster.remove(cluster);
         }
@@ -173,7 +180,7 @@ public final class LeafInterest {
         long count = 0;
         for (Source source : SOURCES) {
             if (isTold(link, source, tally.key)) {
-                count += tally.all[source.ordinal()] - (own == null ? 0 : own[source.ordinal()]);
+                count += tally.all[source.slot] - (own == null ? 0 : own[source.slot]);
             }
         }
         return count;
