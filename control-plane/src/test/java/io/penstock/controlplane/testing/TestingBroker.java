@@ -180,11 +180,7 @@ public class TestingBroker implements Broker {
                 answer.setAll(status(
                         account, stream(account, parts[2]).config.path("name").asText()));
             case "STREAM.SCHEDULES" -> answer.putArray("schedules");
-            case "CONSUMER.STATUS", "CONSUMER.REDRIVE" -> {
-                consumer(stream(account, parts[2]), parts[3]);
-                answer.putObject("redrive").put("state", "done");
-                answer.setAll(status(account, parts[2] + "." + parts[3]));
-            }
+            case "CONSUMER.STATUS", "CONSUMER.REDRIVE" -> consumerStatus(account, parts[2], parts[3], answer);
             case "STREAM.SUBJECTS" -> subjects(stream(account, parts[2]), body, answer);
             case "STREAM.DELETE" -> {
                 stream(account, parts[2]);
@@ -224,6 +220,12 @@ public class TestingBroker implements Broker {
     /** Sets the status of a stream, or of `<stream>.<consumer>`. */
     public synchronized void status(String account, String name, String document) {
         statuses.put(account + " " + name, parse(document.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private void consumerStatus(String account, String stream, String consumer, ObjectNode answer) {
+        consumer(stream(account, stream), consumer);
+        answer.putObject("redrive").put("state", "done");
+        answer.setAll(status(account, stream + "." + consumer));
     }
 
     private ObjectNode status(String account, String name) {
