@@ -32,10 +32,11 @@ import org.junit.jupiter.api.Test;
 class StandingTest extends PlanTest {
     /** With every read and all of billing, this is what a suspended organisation may do. */
     private static final Pattern WHILE_SUSPENDED = Pattern.compile(
-            "(?!deleteRevocation)(delete|revoke|remove|purge).*" + "|createRevocation|declineOffer|dismissOnboarding");
+            "(?!deleteRevocation)(delete|revoke|remove|purge).*" + "|createRevocation|declineOffer|dismissOnboarding"
+                    + "|cancelSchedule|cancelRedrive|discardDeadLetters|declineStreamOffer");
 
     private static final Pattern ALSO_WHILE_RESTRICTED =
-            Pattern.compile("(update|rotate).*|(pause|resume|reset|unpin)Consumer|deleteRevocation");
+            Pattern.compile("(update|rotate).*|(pause|resume|reset|unpin)Consumer|deleteRevocation|redriveDeadLetters");
 
     private static final Set<String> OF_NO_ORGANISATION =
             Set.of("logout", "deleteMe", "createOrganization", "acceptInvitation", "previewInvitation");
