@@ -1,5 +1,7 @@
 package io.penstock.server;
 
+import static io.penstock.server.TestingClient.PATIENCE;
+import static io.penstock.server.TestingClient.eventually;
 import static io.penstock.server.TestingClient.numbers;
 import static io.penstock.server.TestingRelay.TO_OURS;
 import static io.penstock.server.TestingRelay.TO_REFERENCE;
@@ -7,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.nats.client.Message;
+import io.nats.client.impl.Headers;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -84,6 +87,41 @@ class MirrorsClusterWireTest {
         assertThat(ours.texts("HUB", 4_000)).isEqualTo(numbers(1, 4_000));
         ours.awaitMessages("QUEUE", 0);
         ours.await("STREAM.STATUS.MIRROR", "/mirror/state", "current");
+    }
+
+    @Test
+    void totalsAndSchedulesOutliveAChangeOfLeader() throws Exception {
+        ours.stream("COUNTS", "'allow_msg_counter':true,'num_replicas':3");
+        ours.stream("TOTAL", "'allow_msg_counter':true,'sources':[{'name':'COUNTS'}],'num_replicas':3");
+        ours.stream("PLANS", "'subjects':['plans.*'],'allow_msg_schedules':true,'num_replicas':3");
+        Headers increment = new Headers().add("Nats-Incr", "21");
+        Headers schedule = new Headers().add("Nats-Schedule", "@every 1s").add("Nats-Schedule-Target", "plans.due");
+        ours.request("COUNTS", increment, "", PATIENCE);
+        ours.request("plans.tick", schedule, "", PATIENCE);
+        ours.awaitMessages("TOTAL", 1);
+
+        for (String stream : List.of("COUNTS", "TOTAL", "PLANS")) {
+            String leader = ours.await("STREAM.INFO." + stream, "/config/name", stream)
+                    .at("/cluster/leader")
+                    .asText();
+            eventually()
+                    .until(() -> ours.attempt("STREAM.LEADER.STEPDOWN." + stream)
+                            .path("success")
+                            .asBoolean());
+            eventually()
+                    .until(() -> !ours.attempt("STREAM.INFO." + stream)
+                            .at("/cluster/leader")
+                            .asText(leader)
+                            .equals(leader));
+        }
+
+        assertThat(ours.request("COUNTS", increment, "", PATIENCE).path("val").asText())
+                .isEqualTo("42");
+        assertThat(ours.texts("TOTAL", 2)).containsExactly("{\"val\":\"21\"}", "{\"val\":\"42\"}");
+        long fired = ours.require("STREAM.INFO.PLANS", "").at("/state/last_seq").asLong();
+        eventually()
+                .until(() ->
+                        ours.attempt("STREAM.INFO.PLANS").at("/state/last_seq").asLong() > fired);
     }
 
     private static String on(String zone) {

@@ -105,11 +105,16 @@ record TestingClient(Connection nats) implements AutoCloseable {
                 .formatted(stream, name, settings);
     }
 
+    /** A request without a body that the caller repeats; a missing node when no answer comes soon. */
+    JsonNode attempt(String subject) {
+        return request("$JS.API." + subject, null, "", ATTEMPT);
+    }
+
     /** Repeats a request without a body until its answer has this value. */
     JsonNode await(String subject, String pointer, Object value) {
         JsonNode[] last = new JsonNode[1];
         eventually().untilAsserted(() -> {
-            last[0] = request("$JS.API." + subject, null, "", ATTEMPT);
+            last[0] = attempt(subject);
             assertThat(last[0].at(pointer).asText())
                     .as("%s of %s", pointer, last[0])
                     .isEqualTo(value.toString());

@@ -69,7 +69,8 @@ final class Bodies {
         }
     }
 
-    private String pick(String values) {
+    /** One of the values of a {@link Field}. */
+    String pick(String values) {
         return dice.of(values.split(" ", -1)).replace('\'', '"');
     }
 

@@ -5,9 +5,15 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** Plays steps against one server and collects what it sends. Step number N is answered on subscription N. */
 final class Client implements AutoCloseable {
+    /** Stands in a pull for the pin id that this server sent last. */
+    static final String PIN = "<pin>";
+
+    private static final Pattern PIN_ID = Pattern.compile("Nats-Pin-Id: (\\w+)");
+
     /** The subscription of requests that belong to no step. */
     private static final int ASIDE = 0;
 
@@ -24,6 +30,7 @@ final class Client implements AutoCloseable {
     private final List<Received> received = new ArrayList<>();
     private final List<String> deliveries = new ArrayList<>();
     private int steps;
+    private String pin = "none";
 
     Client(int port, String user, Duration limit) {
         this.limit = limit;
@@ -49,7 +56,7 @@ final class Client implements AutoCloseable {
             }
             case Step.Pull(String consumer, String headers, String body) -> {
                 String subject = "$JS.API.CONSUMER.MSG.NEXT.S." + consumer;
-                publish(subject, reply, headers, body);
+                publish(subject, reply, headers, body.replace(PIN, pin));
                 ask(subject, REFUSED_PULL);
             }
             case Step.Ack(int delivery, String body) -> {
@@ -79,6 +86,7 @@ final class Client implements AutoCloseable {
             String[] fields = each.item().substring(0, each.item().indexOf('|')).split(" ", -1);
             if (fields[3].startsWith("$JS.ACK.")) {
                 deliveries.add(fields[3]);
+                PIN_ID.matcher(each.item()).results().forEach(found -> pin = found.group(1));
             }
         }
         received.clear();

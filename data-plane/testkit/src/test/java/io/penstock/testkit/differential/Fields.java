@@ -13,8 +13,10 @@ import static io.penstock.testkit.differential.Bodies.WORD;
 import io.penstock.testkit.differential.Bodies.Field;
 import java.util.List;
 
-/** The fields of each request, with usual and odd values. Features that Penstock refuses by name are left out. */
+/** The fields of each request, with usual and odd values. */
 final class Fields {
+    static final String POLICIES = "'overflow' 'pinned_client' 'prioritized'";
+
     private static final String FILTERS = "'s.a' 's.b' 's.*' 's.>' 's.c.*'";
     private static final String ODD_FILTERS = "'' '>' 'other' 's..a' 's.>.a' null 1";
     private static final String METADATA = "{'a':'1'} {'a':'2','B':''}";
@@ -51,6 +53,8 @@ final class Fields {
             new Field("allow_msg_ttl", 35, "true", FLAG),
             new Field("subject_delete_marker_ttl", 6, HOUR, NUMBER + " 1"),
             new Field("allow_atomic", 30, "true", FLAG),
+            new Field("allow_msg_counter", 0, "true", FLAG),
+            new Field("allow_msg_schedules", 20, "true", FLAG),
             new Field("persist_mode", 4, "'default' 'async'", WORD),
             new Field(
                     "consumer_limits",
@@ -58,6 +62,42 @@ final class Fields {
                     "{'max_ack_pending':2} {'max_ack_pending':9} {'inactive_threshold':" + HOUR + "}",
                     "null {} [] {'max_ack_pending':-1}"),
             new Field("metadata", 10, METADATA, ODD_METADATA),
+            new Field("pedantic", 5, "true", FLAG));
+
+    /** A mirror or source. Its origin never exists, so nothing is copied while the sequence goes on. */
+    static final List<Field> ORIGIN = List.of(
+            new Field("name", 100, "'X' 'Y'", "'T' '' 'a.b' 'a/b' null 1"),
+            new Field("opt_start_seq", 15, "1 5", NUMBER),
+            new Field("opt_start_time", 10, TIME, ODD_TIME),
+            new Field("filter_subject", 25, FILTERS, "'' '>' null 1"),
+            new Field(
+                    "subject_transforms",
+                    25,
+                    "[{'src':'s.a','dest':'x'}] [{'src':'s.*','dest':'x.{{wildcard(1)}}'},{'src':'t'}] [{'src':'s.>','dest':'x.>'}]",
+                    "[] null {} [{}] [{'src':'s..a'}] [{'src':'s.*'},{'src':'s.a'}] [{'src':'s.*'},{'src':'*.a'}]"
+                            + " [{'src':'s.>','dest':'x'}]"),
+            new Field(
+                    "external",
+                    20,
+                    "{'api':'far.API'} {'api':'far.API','deliver':'near'}",
+                    "null {'api':'$JS.API'} {'api':'far.*'} {'api':'far.API','deliver':'near.>'}"),
+            new Field(
+                    "consumer",
+                    12,
+                    "{'name':'c','deliver_subject':'near.c'}",
+                    "null {} {'name':'c'} {'name':'c.d','deliver_subject':'near'} {'name':'c','deliver_subject':'>'}"));
+
+    /** What a stream with a mirror or sources sets besides. */
+    static final List<Field> COPY = List.of(
+            new Field("subjects", 15, "['t']", "[] null"),
+            new Field("first_seq", 5, "4", NUMBER),
+            new Field("duplicate_window", 20, HOUR, NUMBER),
+            new Field("mirror_direct", 10, "true", FLAG),
+            new Field("allow_atomic", 5, "true", FLAG),
+            new Field("allow_batched", 5, "true", FLAG),
+            new Field("allow_msg_counter", 5, "true", FLAG),
+            new Field("allow_msg_schedules", 5, "true", FLAG),
+            new Field("subject_delete_marker_ttl", 5, HOUR, NUMBER),
             new Field("pedantic", 5, "true", FLAG));
 
     static final List<Field> CONSUMER = List.of(
@@ -84,6 +124,9 @@ final class Fields {
             new Field("idle_heartbeat", 1, HOUR, NUMBER + " 1"),
             new Field("num_replicas", 5, "1", NUMBER + " 3"),
             new Field("mem_storage", 10, "true", FLAG),
+            new Field("priority_policy", 1, POLICIES + " 'none'", WORD),
+            new Field("priority_groups", 1, "['g'] ['g','h']", "[] null [''] ['a.b'] ['a2345678901234567'] 'g'"),
+            new Field("priority_timeout", 1, HOUR, "0 null '1h'"),
             new Field("pause_until", 3, TIME, ODD_TIME),
             new Field("metadata", 8, METADATA, ODD_METADATA));
 
@@ -127,6 +170,7 @@ final class Fields {
 
     static final List<Field> CONSUMERS = List.of(new Field("offset", 60, "0 1 9", LONG));
     static final List<Field> PAUSE = List.of(new Field("pause_until", 70, TIME, ODD_TIME));
+    static final List<Field> UNPIN = List.of(new Field("group", 95, "'g' 'g' 'h'", "'' 'a.b' null 1"));
     static final List<Field> RESET = List.of(new Field("seq", 50, "1 2 3 9", NUMBER));
 
     private Fields() {}

@@ -23,10 +23,10 @@ import org.junit.jupiter.api.io.TempDir;
 class JetStreamDifferentialTest {
     private static final long FIRST = Long.getLong("differential.first", 1);
     private static final int COUNT = Integer.getInteger("differential.count", 300);
-    private static final int MOST_REPORTED = 3;
+    private static final int MOST_REPORTED = Integer.getInteger("differential.reported", 3);
 
     /** Only a sequence that fails waits this long. */
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("differential.patience", 20));
 
     private static final String CONFIGURATION = """
             server_name: differential

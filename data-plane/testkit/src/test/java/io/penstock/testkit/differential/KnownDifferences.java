@@ -14,6 +14,9 @@ final class KnownDifferences {
     private static final Pattern PASSES_OVER =
             Pattern.compile("\"filter_subjects?\"|\"max_deliver\":[1-9]|\"deliver_policy\":\"(?!all)|\"reset_seq\"");
 
+    private static final Pattern SCHEDULE = Pattern.compile("(^|\r\n)Nats-Schedule: *[@0]");
+    private static final Pattern ODD_NAME = Pattern.compile("\"name\"\\s*:\\s*(\"\"|\"a[./]b\"|null)");
+
     /** Whether a message was removed, or a consumer may have passed over one or given one up. */
     private boolean gaps;
 
@@ -31,6 +34,9 @@ final class KnownDifferences {
     boolean meets(Step step, JsonNode stream, JsonNode consumerInfos) {
         config = stream.path("config");
         consumers = consumerInfos;
+        if (pullsWithoutGroup(step) && any(c -> is(c, "priority_policy", "pinned_client"))) {
+            return true;
+        }
         if (!(step instanceof Step.Request(String subject, String headers, String body))) {
             // nats-server stops delivering at a last message of a subject that is gone by now.
             return lostSome(stream)
@@ -38,10 +44,18 @@ final class KnownDifferences {
                             && c.path("num_pending").asInt() > 0);
         }
         String lower = body.toLowerCase(Locale.ROOT);
-        if (subject.startsWith("s.")) {
+        if (lower.contains("allow_msg_counter") && lower.contains("subject_delete_marker_ttl")) {
+            // nats-server refuses delete markers on a counter stream only in an update, and we always do.
+            return true;
+        } else if (subject.startsWith("s.")) {
             return publish(headers);
         } else if (subject.contains(".CONSUMER.")) {
             return consumerRequest(subject, headers, lower);
+        } else if (subject.endsWith(".T")) {
+            // nats-server does not check the name of an external mirror.
+            return lower.contains("\"mirror\"")
+                    && lower.contains("\"external\"")
+                    && ODD_NAME.matcher(lower).find();
         } else if (subject.contains(".PURGE.")) {
             return any(KnownDifferences::miscountsPurges);
         } else if (subject.contains(".UPDATE.")) {
@@ -53,11 +67,27 @@ final class KnownDifferences {
         return subject.contains(".MSG.DELETE.") && any(KnownDifferences::acksEarlierOnes);
     }
 
+    /** nats-server serves a pull that is no JSON object whoever is pinned, with an empty pin id if nobody is. */
+    private static boolean pullsWithoutGroup(Step step) {
+        return switch (step) {
+            case Step.Pull pull -> !pull.body().strip().startsWith("{");
+            case Step.Ack ack -> ack.body().startsWith("+NXT");
+            case Step.Request _ -> false;
+        };
+    }
+
     private boolean publish(String headers) {
+        // nats-server checks a time zone without a schedule too. A lifetime on a counter stream may be one of two
+        // faults.
+        if ((headers.contains("Time-Zone") && !SCHEDULE.matcher(headers).find())
+                || (headers.contains("TTL") && config.path("allow_msg_counter").asBoolean())) {
+            return true;
+        }
         boolean limited =
                 config.path("max_msgs").asLong() > 0 || config.path("max_bytes").asLong() > 0;
         boolean perSubject = config.path("max_msgs_per_subject").asLong() > 0;
-        if (headers.contains("Rollup")
+        // A schedule rolls up its subject, and a cancellation purges one.
+        if ((headers.contains("Rollup") || headers.contains("Nats-Schedule"))
                 && config.path("allow_rollup_hdrs").asBoolean()
                 && (limited || any(KnownDifferences::miscountsPurges))) {
             return true;

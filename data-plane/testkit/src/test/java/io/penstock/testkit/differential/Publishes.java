@@ -1,5 +1,6 @@
 package io.penstock.testkit.differential;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Locale;
 
 /** Makes publishes with the headers that JetStream reads, well formed and nearly so. */
@@ -15,7 +16,9 @@ final class Publishes {
         this.dice = dice;
     }
 
-    Step next(long lastSequence) {
+    Step next(JsonNode stream) {
+        long lastSequence = stream.at("/state/last_seq").asLong();
+        boolean counts = stream.at("/config/allow_msg_counter").asBoolean() && dice.percent(90);
         StringBuilder headers = new StringBuilder();
         if (dice.percent(place > 1 ? 70 : 6)) {
             headers.append(batch());
@@ -23,8 +26,49 @@ final class Publishes {
         for (int left = dice.percent(50) ? 0 : 1 + dice.below(2); left > 0; left--) {
             headers.append(header(lastSequence));
         }
-        return new Step.Request(
-                dice.of("s.a", "s.a", "s.b", "s.c.d"), headers.toString(), dice.of("", "one", "x".repeat(45)));
+        if (counts) {
+            headers.append(increment());
+        } else if (stream.at("/config/allow_msg_schedules").asBoolean() && dice.percent(60)) {
+            headers.append(dice.percent(80) ? schedule() : cancellation());
+        }
+        String body = counts && dice.percent(90) ? "" : dice.of("", "one", "x".repeat(45));
+        return new Step.Request(dice.of("s.a", "s.a", "s.b", "s.c.d"), headers.toString(), body);
+    }
+
+    private String increment() {
+        return line(
+                "Nats-Incr",
+                dice.percent(80)
+                        ? dice.of("1", "+1", "-2", "0", "9".repeat(25))
+                        : dice.of("", "-0", "007", "1.0", "1e1", "+-1", "1 ", "x"));
+    }
+
+    /** None of these fires during a sequence. */
+    private String schedule() {
+        String lines = line(
+                "Nats-Schedule",
+                dice.percent(80)
+                        ? dice.of("@at 2101-01-01T00:00:00Z", "@every 2h", "0 0 0 29 2 *")
+                        : dice.of("", "@at 2101", "@every 1ms", "@every 2h ", "0 0 0 30 2 *", "0 0 29 2 *", "@never"));
+        if (dice.percent(95)) {
+            lines += line("Nats-Schedule-Target", subject());
+        }
+        return lines
+                + switch (dice.below(10)) {
+                    case 0 -> line("Nats-Schedule-Source", subject());
+                    case 1 -> line("Nats-Schedule-TTL", dice.of("1h", "never", "0", "1ms", "x", ""));
+                    case 2 -> line("Nats-Schedule-Rollup", dice.of("sub", "all", "SUB", ""));
+                    case 3 -> line("Nats-Schedule-Time-Zone", dice.of("UTC", "Asia/Tokyo", "Nowhere", ""));
+                    default -> "";
+                };
+    }
+
+    private String cancellation() {
+        return line("Nats-Schedule-Next", dice.of("purge", "purge", "x", "")) + line("Nats-Scheduler", subject());
+    }
+
+    private String subject() {
+        return dice.percent(85) ? dice.of("s.a", "s.b", "s.t", "s.t") : dice.of("s.*", "other", "s..a", "");
     }
 
     private String batch() {
@@ -62,10 +106,9 @@ final class Publishes {
 
     private String rare() {
         return switch (dice.below(7)) {
-            case 0 -> line("Nats-Incr", dice.of("1", "+1", "x", ""));
-            case 1 -> line("Nats-Schedule", dice.of("@daily", "x", ""));
-            case 2 ->
-                line("Nats-Schedule-Next", dice.of("purge", "x", "")) + line("Nats-Scheduler", dice.of("s.b", ""));
+            case 0 -> increment();
+            case 1 -> schedule();
+            case 2 -> cancellation();
             case 3 -> line("Nats-Stream-Source", dice.of("x", ""));
             case 4 -> line("Nats-TTL", dice.of("0", "-1", "-1h", "500ms", "1.5"));
             case 5 -> line("Nats-Batch-Id", "");

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.testkit.Normaliser;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,7 @@ final class Replies {
 
     private static final List<Rule> LEFT_OUT = List.of(
             new Rule("(Nats-Subject: \\$JS\\.ACK\\.[^\\\\]*\\.)\\d{19}", "$1<time>"),
+            new Rule("(Nats-Pin-Id: |\"pinned_client_id\":\")\\w+", "$1<pin>"),
             new Rule("\"pause_remaining\":\\d+", "\"pause_remaining\":1"),
             new Rule("\\d{4}-\\d\\d-\\d\\dT[\\d:.]+[+-]\\d\\d:\\d\\d", "<time>"),
             new Rule("\"api\":\\{[^}]*}", "\"api\":{}"),
@@ -49,6 +51,7 @@ final class Replies {
     static String normalise(String item, boolean positions) {
         // The client doubles backslashes, which would break the escapes of JSON.
         String text = Normaliser.normalise(item.contains("|{") ? item.replace("\\\\", "\\") : item);
+        text = withoutLinkStates(text);
         for (Rule rule : LEFT_OUT) {
             text = rule.pattern().matcher(text).replaceAll(rule.replacement());
         }
@@ -56,6 +59,18 @@ final class Replies {
             text = rule.pattern().matcher(text).replaceAll(rule.replacement());
         }
         return text;
+    }
+
+    /** A mirror or source looks for its origin in the background. The parity scripts compare its state. */
+    private static String withoutLinkStates(String item) {
+        if (!item.contains("\"active\":")) {
+            return item;
+        }
+        JsonNode body = json(item);
+        for (JsonNode info : body.findParents("state")) {
+            ((ObjectNode) info).remove(List.of("mirror", "sources"));
+        }
+        return item.substring(0, item.indexOf('|') + 1) + body;
     }
 
     /** The body of a reply as JSON; a missing node when it is none. */

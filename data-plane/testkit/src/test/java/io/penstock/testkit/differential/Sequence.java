@@ -17,6 +17,7 @@ import java.util.concurrent.locks.LockSupport;
  */
 final class Sequence {
     private static final int STEPS = 40;
+    private static final Duration ANSWER = Duration.ofMinutes(1);
     private static final long PAUSE_NANOS = 2_000_000;
 
     private final Client reference;
@@ -39,8 +40,8 @@ final class Sequence {
      * @param patience how long the servers may take to agree after a step
      */
     static Optional<String> play(long seed, int referencePort, int ourPort, String user, Duration patience) {
-        try (Client reference = new Client(referencePort, user, patience.multipliedBy(3));
-                Client ours = new Client(ourPort, user, patience.multipliedBy(3))) {
+        try (Client reference = new Client(referencePort, user, ANSWER);
+                Client ours = new Client(ourPort, user, ANSWER)) {
             Sequence sequence = new Sequence(reference, ours, patience);
             List<String> differences = sequence.play(new Steps(new Dice(seed)));
             return differences.isEmpty()
@@ -76,10 +77,17 @@ final class Sequence {
     private Step next(Steps steps) {
         while (true) {
             Step step = steps.next(stream, consumers, reference.deliveries());
-            if (!known.meets(step, stream, consumers)) {
+            if (!known.meets(step, stream, consumers) && !updatesMissingCopy(step)) {
                 return step;
             }
         }
+    }
+
+    /** Such a request often has two faults, and the servers name different ones. */
+    private boolean updatesMissingCopy(Step step) {
+        return step instanceof Step.Request request
+                && request.subject().endsWith(".UPDATE.T")
+                && Replies.json(reference.ask("$JS.API.STREAM.INFO.T", "")).has("error");
     }
 
     private List<String> settle() {

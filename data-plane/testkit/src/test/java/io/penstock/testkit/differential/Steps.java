@@ -37,11 +37,17 @@ final class Steps {
         deliveries = ackSubjects;
         if (!stream.has("config") && dice.percent(90)) {
             streamConfig = bodies.choose(Fields.STREAM);
+            if (dice.percent(10)) {
+                streamConfig
+                        .keySet()
+                        .removeAll(List.of("retention", "discard", "allow_msg_ttl", "allow_msg_schedules"));
+                streamConfig.put("allow_msg_counter", "true");
+            }
             return stream("CREATE", streamConfig);
         }
         int roll = dice.below(100);
         if (roll < 34) {
-            return publishes.next(stream.at("/state/last_seq").asLong());
+            return publishes.next(stream);
         }
         if (roll < 70) {
             return consume();
@@ -68,10 +74,28 @@ final class Steps {
         if (!open.isEmpty() && dice.percent(50)) {
             return new Step.Ack(dice.of(open), ackBody());
         }
+        String name = consumerName();
         String body = dice.percent(85)
-                ? bodies.request(Fields.PULL)
+                ? bodies.request(pull(name))
                 : dice.of("", "1", "2", " 2 ", "+2", "0", "-1", "2.0", "two", "99999999999999999999");
-        return new Step.Pull(consumerName(), level(), body);
+        return new Step.Pull(name, level(), body);
+    }
+
+    private Map<String, String> pull(String consumer) {
+        Map<String, String> fields = bodies.choose(Fields.PULL);
+        String policy = consumerConfigs.getOrDefault(consumer, Map.of()).get("priority_policy");
+        if (policy != null && dice.percent(90)) {
+            fields.put("group", "\"g\"");
+            if (dice.percent(60)) {
+                switch (policy) {
+                    case "\"overflow\"" ->
+                        fields.put(dice.of("min_pending", "min_ack_pending"), dice.of("1", "2", "3"));
+                    case "\"pinned_client\"" -> fields.put("id", '"' + dice.of(Client.PIN, Client.PIN, "other") + '"');
+                    default -> fields.put("priority", dice.of("0", "1", "9"));
+                }
+            }
+        }
+        return fields;
     }
 
     private String ackBody() {
@@ -140,6 +164,15 @@ final class Steps {
         }
         if (dice.percent(15)) {
             config.put("deliver_subject", "\"push." + name + '"');
+        } else if (dice.percent(25)) {
+            config.put("priority_policy", bodies.pick(Fields.POLICIES));
+            config.put("priority_groups", "[\"g\"]");
+            config.put("priority_timeout", Bodies.HOUR);
+        } else if (dice.percent(10)) {
+            // Nobody listens, since this policy sends a heartbeat every second.
+            config.put("deliver_subject", "\"unheard\"");
+            config.put("ack_policy", "\"flow_control\"");
+            config.remove("ack_wait");
         }
         if (dice.percent(8)) {
             config.put("deliver_policy", "\"by_start_sequence\"");
@@ -153,7 +186,7 @@ final class Steps {
 
     private Step consumerRequest() {
         String name = consumerName();
-        return switch (dice.below(7)) {
+        return switch (dice.below(8)) {
             case 0 -> Step.api("CONSUMER.INFO.S." + name, noBody());
             case 1 -> Step.api("CONSUMER." + dice.of("NAMES", "LIST") + ".S", bodies.request(Fields.CONSUMERS));
             case 2 -> Step.api("CONSUMER.PAUSE.S." + name, bodies.request(Fields.PAUSE));
@@ -165,12 +198,13 @@ final class Steps {
                 stale.put(name, deliveries.size());
                 yield Step.api("CONSUMER.DELETE.S." + name, noBody());
             }
+            case 5 -> Step.api("CONSUMER.UNPIN.S." + name, bodies.request(Fields.UNPIN));
             default -> putConsumer(name);
         };
     }
 
     private Step streamRequest() {
-        return switch (dice.below(16)) {
+        return switch (dice.below(19)) {
             case 0, 1, 2 -> {
                 Map<String, String> changed = new LinkedHashMap<>(streamConfig);
                 bodies.change(changed, Fields.STREAM);
@@ -185,6 +219,7 @@ final class Steps {
             case 12, 13 -> Step.api("DIRECT.GET.S", bodies.request(Fields.GET));
             case 14 ->
                 Step.api("DIRECT.GET.S." + dice.of("s.a", "s.b"), dice.percent(70) ? "" : bodies.request(Fields.GET));
+            case 15, 16, 17 -> copy();
             default ->
                 dice.percent(50)
                         ? Step.api("STREAM.DELETE.T", noBody())
@@ -193,6 +228,24 @@ final class Steps {
                                 "{\"name\":\"" + dice.of("T", "T", "t") + "\",\"subjects\":[\"" + dice.of("t", "s.a")
                                         + "\"]}");
         };
+    }
+
+    /** Creates or updates T as a mirror or with sources. */
+    private Step copy() {
+        Map<String, String> fields = bodies.choose(Fields.COPY);
+        fields.put("name", "\"T\"");
+        boolean mirror = dice.percent(45);
+        if (mirror) {
+            fields.put("mirror", origin());
+        }
+        if (dice.percent(mirror ? 5 : 90)) {
+            fields.put("sources", "[" + origin() + (dice.percent(40) ? "," + origin() : "") + "]");
+        }
+        return Step.api("STREAM." + dice.of("CREATE", "CREATE", "UPDATE") + ".T", bodies.request(fields));
+    }
+
+    private String origin() {
+        return bodies.object(bodies.choose(Fields.ORIGIN));
     }
 
     private Step stream(String verb, Map<String, String> config) {
