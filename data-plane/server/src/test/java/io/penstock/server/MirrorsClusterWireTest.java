@@ -175,7 +175,7 @@ class MirrorsClusterWireTest {
 
     private static List<String> positions(List<Message> messages) {
         return messages.stream()
-                .map(each -> each.metaData().streamSequence() + " "
+                .map(each -> each.getSubject() + " " + each.metaData().streamSequence() + " "
                         + each.metaData().timestamp() + " " + TestingClient.text(each))
                 .toList();
     }

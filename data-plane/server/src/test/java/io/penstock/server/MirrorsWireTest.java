@@ -101,6 +101,7 @@ class MirrorsWireTest {
         TestingProgram.reload(node, directory, configuration(IMPORTS));
 
         assertThat(b.texts("HUB", 3_500)).isEqualTo(numbers(1, 3_500));
+        assertThat(b.read("HUB", 3_500)).extracting(Message::getSubject).containsOnly("Q");
         a.awaitMessages("Q", 0);
     }
 
@@ -114,6 +115,7 @@ class MirrorsWireTest {
             b.stream("COPY", "'mirror':{'name':'SHARED'," + EXTERNAL + "}");
 
             assertThat(b.texts("COPY", 3)).isEqualTo(numbers(1, 3));
+            assertThat(b.read("COPY", 3)).extracting(Message::getSubject).containsOnly("shared");
             c.await("STREAM.INFO.LOCAL", "/sources/0/error/err_code", 10059);
             c.await("STREAM.STATUS.EXTERNAL", "/mirror/stall_reason", "origin_unreachable");
             c.awaitMessages("EXTERNAL", 0);

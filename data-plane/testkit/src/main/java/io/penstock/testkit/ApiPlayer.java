@@ -4,10 +4,12 @@ import io.penstock.testkit.ApiScript.Step;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -29,8 +31,9 @@ public final class ApiPlayer implements AutoCloseable {
     private final List<String> answered = new ArrayList<>();
     private final Map<String, String> kept = new LinkedHashMap<>();
 
-    /** The name of every value that was kept, since a name may be given to several in turn. */
-    private final Map<String, String> names = new LinkedHashMap<>();
+    /** The name of every value that was kept, longest first since one may contain another. */
+    private final Map<String, String> names =
+            new TreeMap<>(Comparator.comparingInt(String::length).reversed().thenComparing(Comparator.naturalOrder()));
 
     private ApiPlayer(int port, String connect) {
         client = new WireClient(port);
