@@ -36,6 +36,7 @@ class MirrorsWireTest {
             {service: {account: A, subject: "$JS.API.CONSUMER.>"}, to: "a.API.CONSUMER.>"}
             {service: {account: A, subject: "$JS.FC.>"}}
             {stream: {account: A, subject: "to.b.>"}}
+            {stream: {account: A, subject: "$JS.M.>"}}
             """;
 
     @TempDir
@@ -56,6 +57,7 @@ class MirrorsWireTest {
                       {service: "$JS.API.CONSUMER.>", accounts: [B]}
                       {service: "$JS.FC.>", accounts: [B]}
                       {stream: "to.b.>", accounts: [B]}
+                      {stream: "$JS.M.>", accounts: [B]}
                     ]
                   }
                   B { jetstream: enabled, users: [{user: b, password: b}], imports: [%s] }
@@ -123,6 +125,16 @@ class MirrorsWireTest {
             assertThat(c.ask("STREAM.STATUS.COPY", "").at("/error/err_code").asInt())
                     .isEqualTo(10059);
         }
+    }
+
+    @Test
+    void aMirrorWithoutADeliverPrefixGetsItsMessagesThroughAnImportOfTheDefaultSubjects() throws Exception {
+        a.stream("PLAIN", "'subjects':['plain']");
+        a.publish("plain", 1, 3);
+
+        b.stream("PLAIN_COPY", "'mirror':{'name':'PLAIN','external':{'api':'a.API'}}");
+
+        assertThat(b.read("PLAIN_COPY", 3)).extracting(Message::getSubject).containsOnly("plain");
     }
 
     @Test
