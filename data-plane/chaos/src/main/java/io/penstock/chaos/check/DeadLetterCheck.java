@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -28,7 +29,7 @@ public final class DeadLetterCheck {
         }
         Set<Long> dead = new HashSet<>();
         // Terminated messages that are stored already: when their termination was sent, and their sequence.
-        TreeMap<Long, Long> terminated = new TreeMap<>();
+        NavigableMap<Long, Long> terminated = new TreeMap<>();
         for (Entry letter : letters) {
             String number = letter.header(PREFIX + "Sequence");
             long sequence = number.matches("\\d{1,18}") ? Long.parseLong(number) : 0;
@@ -44,7 +45,7 @@ public final class DeadLetterCheck {
                         "I15", "%s: %d is neither acknowledged nor a dead letter".formatted(where, sequence)));
     }
 
-    private String fault(Entry letter, long sequence, TreeMap<Long, Long> terminated) {
+    private String fault(Entry letter, long sequence, NavigableMap<Long, Long> terminated) {
         Entry original = originals.get(sequence);
         if (original == null
                 || !original.value().equals(letter.value())
@@ -66,7 +67,7 @@ public final class DeadLetterCheck {
     }
 
     /** A later message that was terminated after this termination had been answered must be stored later. */
-    private String overtaken(long sequence, TreeMap<Long, Long> terminated) {
+    private String overtaken(long sequence, NavigableMap<Long, Long> terminated) {
         long answered = outcomes.termAnswered().getOrDefault(sequence, Long.MAX_VALUE);
         return terminated.tailMap(answered, false).values().stream()
                 .filter(other -> other > sequence)
