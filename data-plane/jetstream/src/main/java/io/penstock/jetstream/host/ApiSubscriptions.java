@@ -72,13 +72,13 @@ final class ApiSubscriptions {
     }
 
     private void inDomain(InternalClient client, InboundMessage message, String rest) {
-        if (clustered) {
-            // One node hears it; the node that answers hears it without the domain.
-            if (!message.forward(API + rest)) {
-                republish(client, API + rest, message);
+        boolean stored = rest.startsWith("$KV.") || rest.startsWith("$OBJ.") || rest.startsWith("$O.");
+        if (clustered || stored) {
+            // One node hears it; the node that answers or stores it hears it without the domain.
+            String subject = stored ? rest : API + rest;
+            if (!message.forward(subject)) {
+                republish(client, subject, message);
             }
-        } else if (rest.startsWith("$KV.") || rest.startsWith("$OBJ.") || rest.startsWith("$O.")) {
-            republish(client, rest, message);
         } else {
             intake.request(message, API + rest);
         }
