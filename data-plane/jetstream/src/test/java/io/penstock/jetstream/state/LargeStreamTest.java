@@ -169,9 +169,16 @@ class LargeStreamTest {
         }
     }
 
+    /** The Serial collector leaves some garbage in place in three of four full collections. */
     private static long heap() {
-        System.gc();
-        return ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+        long least = Long.MAX_VALUE;
+        for (int i = 0; i < 4; i++) {
+            System.gc();
+            least = Math.min(
+                    least,
+                    ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
+        }
+        return least;
     }
 
     /** The estimate of what is added, over what the heap grew by. */
