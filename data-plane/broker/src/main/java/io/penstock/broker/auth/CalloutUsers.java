@@ -1,14 +1,17 @@
 package io.penstock.broker.auth;
 
 import io.penstock.broker.AuthResult;
+import io.penstock.broker.Broker;
+import io.penstock.broker.Connection;
 import io.penstock.broker.Identity;
+import io.penstock.broker.LeafNodes;
 import io.penstock.broker.callout.Callouts;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.permission.SubjectPermission;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The identities and permissions of users that have to do with a callout, in both modes. Pure. */
+/** The identities and permissions of users that have to do with a callout, in both modes. */
 final class CalloutUsers {
     private static final List<String> REQUESTS = List.of(Callouts.SUBJECT);
     private static final List<String> REQUESTS_AND_ANSWERS = List.of(Callouts.SUBJECT, Callouts.INBOX_PREFIX + ">");
@@ -41,6 +44,14 @@ final class CalloutUsers {
                 ? deny(user.permissions(), REQUESTS_AND_ANSWERS, REQUESTS_AND_ANSWERS)
                 : user.permissions();
         return new AuthResult.Accepted(user.account(), identity, permissions, user.limits());
+    }
+
+    /** The leaf links that a callout admitted. */
+    static List<Connection> leafLinks(Broker broker) {
+        return broker.leaves().links().stream()
+                .map(LeafNodes.Link::connection)
+                .filter(link -> link.identity().grant() != null)
+                .toList();
     }
 
     private static Permissions deny(Permissions own, List<String> publish, List<String> subscribe) {

@@ -98,6 +98,7 @@ final class ConfigAccess extends AccessControl {
         config = next;
         system.reports().configuredAnew();
         List.copyOf(broker.connections()).forEach(this::recheck);
+        CalloutUsers.leafLinks(broker).forEach(this::recheck);
     }
 
     private void remove(String name) {
@@ -119,7 +120,7 @@ final class ConfigAccess extends AccessControl {
         }
         Consumer<AuthResult> apply = result -> {
             if (result instanceof AuthResult.Accepted accepted && accepted.account() == connection.account()) {
-                if (!LiveUsers.same(accepted.permissions(), connection.permissions())) {
+                if (!accepted.permissions().isSameAs(connection.permissions())) {
                     connection.updatePermissions(accepted.permissions());
                 }
                 if (!accepted.limits().equals(connection.limits())) {

@@ -7,7 +7,6 @@ import io.penstock.broker.BrokerEvents;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.Connection;
 import io.penstock.broker.Identity;
-import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.resolver.AccountDirectory;
 import io.penstock.broker.resolver.ClaimsListener;
 import io.penstock.broker.resolver.LoadedAccount;
@@ -70,6 +69,7 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
                 : withCallout.remove(account.key());
         if (had) {
             broker.connections().forEach(connection -> recheckPlacedBy(account, connection));
+            CalloutUsers.leafLinks(broker).forEach(link -> recheckPlacedBy(account, link));
         }
     }
 
@@ -132,7 +132,7 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
             if (fresh.identity().management() != identity.management()) {
                 throw new RefusedException("the role of the signing key has changed");
             }
-            if (!same(fresh.permissions(), connection.permissions())) {
+            if (!fresh.permissions().isSameAs(connection.permissions())) {
                 connection.updatePermissions(fresh.permissions());
             }
             if (!fresh.limits().equals(connection.limits())) {
@@ -146,11 +146,5 @@ final class LiveUsers implements ClaimsListener, BrokerEvents {
         } catch (RefusedException | InvalidTokenException e) {
             connection.close(ClosedReason.AUTHENTICATION_FAILURE, AuthResult.VIOLATION);
         }
-    }
-
-    static boolean same(Permissions one, Permissions other) {
-        return one.publish().equals(other.publish())
-                && one.subscribe().equals(other.subscribe())
-                && Objects.equals(one.responses(), other.responses());
     }
 }

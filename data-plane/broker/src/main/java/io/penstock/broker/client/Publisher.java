@@ -179,7 +179,8 @@ final class Publisher {
         Peer peer = new Peer(Peer.Kind.CLIENT, connection.id(), request.name());
         MessageTraces.Verdict verdict = MessageTraces.start(connection.context.node(), message, peer, subject -> {
             byte[] text = subject.getBytes(StandardCharsets.ISO_8859_1);
-            return !guarded || guard.allows(text, 0, text.length, lane.now());
+            // The control plane passes on headers that tenants wrote, and must not lend them its permissions.
+            return !management && (!guarded || guard.allows(text, 0, text.length, lane.now()));
         });
         if (verdict instanceof MessageTraces.Verdict.Denied denied) {
             connection.send(ErrorText.line(ErrorText.publishDenied(denied.destination())));

@@ -96,8 +96,11 @@ public final class MessageTraces {
         return headers.isOnly() ? new Verdict.Drop() : new Verdict.Route();
     }
 
+    /** An event has no sender whom the server's own services could audit or limit, so it must not reach them. */
     private static boolean isReserved(Account account, String subject) {
         return subject.startsWith("_GR_.")
+                || subject.startsWith("$JS.")
+                || subject.startsWith("$SYS.")
                 || subject.startsWith(Management.INBOX_PREFIX)
                 || (subject.startsWith("$NRG.") && !account.isSystem());
     }

@@ -64,6 +64,7 @@ class ConfigCalloutWireTest {
     static Path folder;
 
     private static ServerProcess server;
+    private static int leafPort;
 
     @Parameter
     TestingSide side;
@@ -72,7 +73,9 @@ class ConfigCalloutWireTest {
 
     @BeforeParameterizedClassInvocation
     static void start(TestingSide side) {
-        server = side.start(folder.resolve(side.name()), CONFIG.formatted(CALLOUT));
+        leafPort = ServerProcess.freePort();
+        String leaves = "leafnodes { listen: \"127.0.0.1:%d\", authorization { timeout: 45 } }".formatted(leafPort);
+        server = side.start(folder.resolve(side.name()), CONFIG.formatted(CALLOUT) + leaves);
     }
 
     @AfterParameterizedClassInvocation
@@ -237,6 +240,26 @@ class ConfigCalloutWireTest {
         }
         // An auth user with a wrong password is refused without a request.
         service.refused(dial("\"user\":\"auth\",\"pass\":\"?\""));
+    }
+
+    @Test
+    void aLeafNodeGoesThroughTheCallout(@TempDir Path own) throws Exception {
+        String remote = "leafnodes { remotes: [{ url: \"nats://site:key@127.0.0.1:%d\" }] }".formatted(leafPort);
+        try (TestingWire inB = TestingWire.admitted(server.port(), "\"user\":\"b\",\"pass\":\"b\"");
+                ServerProcess edge = TestingSide.REFERENCE.start(own, remote);
+                TestingWire atEdge = TestingWire.admitted(edge.port(), "")) {
+            inB.send("SUB up 1");
+            inB.flush();
+            Request request = service.next();
+            assertThat(request.body().at("/client_info/kind").asText()).isEqualTo("Leafnode");
+            assertThat(request.body().at("/connect_opts/pass").asText()).isEqualTo("key");
+
+            service.answer(request, request.admit(ISSUER, "B"));
+
+            atEdge.send("SUB inbox 1");
+            TestingSide.await(() -> TestingSide.hasResponder(atEdge, "up", "inbox"));
+            assertThat(inB.message().subject()).isEqualTo("up");
+        }
     }
 
     @Test

@@ -18,6 +18,7 @@ import io.penstock.claims.AccountClaims;
 import io.penstock.claims.AccountClaimsBuilder;
 import io.penstock.claims.ExternalAuthorization;
 import io.penstock.claims.KeyType;
+import io.penstock.claims.MessageTrace;
 import io.penstock.claims.NKeyPair;
 import io.penstock.claims.Permissions;
 import io.penstock.claims.SigningKey;
@@ -186,6 +187,19 @@ class OperatorCalloutWireTest {
                 TestingWire moves = login(signedBy(other, other))) {
             assertThat(whoIs(stays).path("account_name").asText()).isEqualTo("home");
             assertThat(whoIs(moves).path("account_name").asText()).isEqualTo("other");
+        }
+    }
+
+    @Test
+    void anAdmittedUserIsTracedAsItsAccountsClaimsSay() throws Exception {
+        push(target().trace(new MessageTrace("traces", 0)));
+        try (TestingWire client = login(signedBy(target, target))) {
+            String headers = "NATS/1.0\r\ntraceparent: 00-a-b-01\r\n\r\n";
+            client.send("SUB traces 1\r\nHPUB work %1$d %1$d\r\n%2$s".formatted(headers.length(), headers));
+            assertThat(JSON.readTree(client.message().payload())
+                            .at("/events/0/acc")
+                            .asText())
+                    .isEqualTo(target.publicKey());
         }
     }
 

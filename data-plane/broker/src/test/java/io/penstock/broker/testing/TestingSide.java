@@ -3,6 +3,7 @@ package io.penstock.broker.testing;
 import io.penstock.testkit.Programs;
 import io.penstock.testkit.ServerProcess;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,6 +37,21 @@ public enum TestingSide {
                 throw new AssertionError("the condition was not met within a minute");
             }
             LockSupport.parkNanos(5_000_000);
+        }
+    }
+
+    /** Sends a request to an inbox that the client has subscribed, and says whether it drew no "no responders". */
+    public static boolean hasResponder(TestingWire asker, String subject, String inbox) {
+        try {
+            asker.publish(subject, inbox, "");
+            asker.send("PING");
+            int lines = 0;
+            while (!asker.next().equals("PONG")) {
+                lines++;
+            }
+            return lines == 0;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 }

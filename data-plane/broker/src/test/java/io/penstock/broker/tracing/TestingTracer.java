@@ -8,7 +8,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.testing.TestingSide;
 import io.penstock.broker.testing.TestingWire;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -72,23 +71,9 @@ record TestingTracer(TestingWire events) {
         subscriber.send("SUB " + subject + " 90");
         subscriber.flush();
         other.send("SUB probe 91");
-        TestingSide.await(() -> hasResponder(other, subject));
+        TestingSide.await(() -> TestingSide.hasResponder(other, subject, "probe"));
         assertThat(subscriber.message().subject()).isEqualTo(subject);
         subscriber.send("UNSUB 90");
         other.send("UNSUB 91");
-    }
-
-    private static boolean hasResponder(TestingWire asker, String subject) {
-        try {
-            asker.publish(subject, "probe", "");
-            asker.send("PING");
-            int lines = 0;
-            while (!asker.next().equals("PONG")) {
-                lines++;
-            }
-            return lines == 0;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
     }
 }

@@ -20,6 +20,8 @@ import java.util.Collections;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What tracing refuses to do, beyond the rules of nats-server. */
 class TraceBoundsTest {
@@ -57,11 +59,12 @@ class TraceBoundsTest {
         }
     }
 
-    @Test
-    void theInboxesOfTheControlPlaneAreNoDestination() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"_INBOX._penstock.a", "$JS.API.STREAM.DELETE.S", "$SYS.REQ.USER.AUTH", "$NRG.x"})
+    void theSubjectsOfServerAndControlPlaneAreNoDestination(String subject) throws Exception {
         try (TestingWire from = client(node.port(), "", "p")) {
-            publish(from, "x", "Nats-Trace-Dest: _INBOX._penstock.a");
-            assertThat(from.next()).isEqualTo("-ERR 'Permissions Violation for Publish to \"_INBOX._penstock.a\"'");
+            publish(from, "x", "Nats-Trace-Dest: " + subject);
+            assertThat(from.next()).isEqualTo("-ERR 'Permissions Violation for Publish to \"" + subject + "\"'");
         }
     }
 

@@ -16,6 +16,7 @@ import io.penstock.broker.sharing.ExportConfig;
 import io.penstock.broker.sharing.ImportConfig;
 import io.penstock.broker.sharing.MappingConfig;
 import io.penstock.broker.sharing.ShareKind;
+import io.penstock.broker.tracing.TraceSampling;
 import io.penstock.server.config.syntax.ConfigException;
 import io.penstock.server.config.syntax.ConfigProblem;
 import io.penstock.server.log.SyslogAddress;
@@ -364,5 +365,18 @@ class OptionsTest {
         assertThatThrownBy(() -> load("authorization { auth_callout { users: [a], xkey: S" + "X".repeat(57) + " } }"))
                 .hasMessageContaining("valid public xkey, got a seed")
                 .hasMessageContaining("require an issuer");
+    }
+
+    @Test
+    void readsAnAccountsTraceSampling() throws Exception {
+        assertThat(load("accounts { A { msg_trace: t }, B { trace_dest { dest: u, sampling: \"10%\" } } }")
+                        .options()
+                        .auth()
+                        .accounts())
+                .extracting(AccountConfig::traceSampling)
+                .containsExactly(new TraceSampling("t", 100), new TraceSampling("u", 10));
+        assertThatThrownBy(() -> load("accounts { A { msg_trace { dest: \"a.*\", sampling: 0 } } }"))
+                .hasMessageContaining("Trace destination \"a.*\" is not valid")
+                .hasMessageContaining("needs to be 1 to 100");
     }
 }
