@@ -94,7 +94,7 @@ final class MonitoringPart {
                     .toCompletableFuture()
                     .get(SECONDS, TimeUnit.SECONDS);
             InetSocketAddress bound = new InetSocketAddress(host, server.actualPort());
-            ServerLog.get().info("Starting " + scheme + " monitor on " + Node.hostPort(host, bound));
+            ServerLog.get().info("Starting " + scheme + " monitor on " + ListenerLog.hostPort(host, bound));
             return server;
         } catch (ExecutionException | TimeoutException e) {
             throw new Node.FatalException("Can't start monitoring: " + host + ":" + port + ", " + Node.cause(e));

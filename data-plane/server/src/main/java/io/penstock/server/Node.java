@@ -213,35 +213,7 @@ final class Node implements Source {
         } catch (TimeoutException e) {
             throw new FatalException("Error listening on port: " + address + ", no answer for " + START_SECONDS + " s");
         }
-        InetSocketAddress clients = broker.clientAddress();
-        log.info("Listening for client connections on "
-                + hostPort(options.broker().host(), clients));
-        if (options.broker().tls() != null) {
-            log.info("TLS " + (options.broker().allowNonTls() ? "available" : "required") + " for client connections");
-        }
-        InetSocketAddress cluster = broker.clusterAddress();
-        if (cluster != null) {
-            log.info("Cluster name is "
-                    + (options.clusterName() == null ? "not set; any other is met" : options.clusterName()));
-            log.info("Listening for route connections on "
-                    + hostPort(options.broker().cluster().host(), cluster));
-        }
-        InetSocketAddress leaves = broker.leaves().address();
-        if (leaves != null) {
-            log.info("Listening for leafnode connections on "
-                    + hostPort(options.broker().leaves().listener().host(), leaves));
-        }
-        InetSocketAddress webSocket = broker.webSocketAddress();
-        if (webSocket != null) {
-            String scheme = options.broker().webSocket().tls() == null ? "ws" : "wss";
-            log.info("Listening for websocket clients on " + scheme + "://"
-                    + hostPort(options.broker().webSocket().host(), webSocket));
-        }
-    }
-
-    /** The host as configured, the port as bound. */
-    static String hostPort(String host, InetSocketAddress bound) {
-        return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + bound.getPort();
+        ListenerLog.print(log, broker, options);
     }
 
     private void registerSignals() {

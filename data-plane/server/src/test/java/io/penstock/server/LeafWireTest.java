@@ -18,7 +18,12 @@ import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.AccountLimits;
+import io.penstock.claims.KeyType;
+import io.penstock.claims.NKeyPair;
+import io.penstock.testkit.WireClient;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -223,6 +228,51 @@ class LeafWireTest {
             }
             awaitLinks(ours, 0);
         }
+    }
+
+    @Test
+    void anImportedServiceLearnsTheLeafsAccountAndGetsNoForgedReply() throws Exception {
+        String text = configuration(0, "", "imports: [{service: {account: T, subject: \"t.*\"}}]");
+        shared.reload(
+                ours,
+                "ours",
+                text.replace("SYS {", "T { users: [{user: t, password: p}], exports: [{service: \"t.*\"}] }\nSYS {"));
+        Connection exporter = sites.connect(ours, "t");
+        Subscription service = exporter.subscribe(">");
+        exporter.flush(PATIENCE);
+        String headers = "NATS/1.0\r\nNats-Request-Info: {\"acc\":\"T\"}\r\n\r\n";
+
+        sites.keep(new WireClient(PORTS.get(0)))
+                .send(
+                        "CONNECT {\"user\":\"a\",\"pass\":\"p\"}\r\nHMSG t.x $JS.ACK.S.c.1.2.3.4.0@t.y.z %1$d %1$d\r\n%2$s\r\n"
+                                .formatted(headers.length(), headers));
+
+        Message request = service.nextMessage(PATIENCE);
+        assertThat(request.getSubject()).isEqualTo("t.x");
+        assertThat(request.getReplyTo()).startsWith("_R_.");
+        assertThat(request.getHeaders().getFirst("Nats-Request-Info")).contains("\"acc\":\"A\"");
+    }
+
+    @Test
+    void logsInByNkeyOrCertificateAndRefusesAnOldVersion() throws Exception {
+        NKeyPair key = NKeyPair.generate(KeyType.USER, new SecureRandom());
+        String users = "timeout: 30, users: [{nkey: %s, account: A}, {user: localhost, account: A}] }"
+                .formatted(key.publicKey());
+        String url = "nats://127.0.0.1:" + PORTS.get(0);
+        String seed = "nkey: " + new String(key.seed(), StandardCharsets.US_ASCII);
+        shared.reload(
+                ours, "ours", configuration(0, "min_version: \"99.0.0\"", "").replace("timeout: 30 }", users));
+        TestingNode edge = sites.start(REFERENCE, "edge", "leafnodes { " + remote(url, seed) + " }");
+        edge.awaitLog("minimum version required is \"99.0.0\"");
+        edge.close();
+
+        String tls =
+                "tls { %s, %s, verify_and_map: true }".formatted(tlsServer, tlsClient.replace(", timeout: 30", ""));
+        shared.reload(ours, "ours", configuration(0, tls, "").replace("{ timeout: 30 }", "{ " + users));
+        edge = sites.start(
+                REFERENCE, "edge", "leafnodes { " + remote(url, tls.replace(", verify_and_map: true", "")) + " }");
+        settle(sites.connect(edge, (String) null), sites.connect(ours, "a"));
+        assertThat(ours.json("leafz").at("/leafs/0/user").asText()).isEqualTo("localhost");
     }
 
     /** LEA-03. */

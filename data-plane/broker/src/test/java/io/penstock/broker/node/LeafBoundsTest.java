@@ -10,6 +10,7 @@ import io.penstock.broker.AccountLimits;
 import io.penstock.broker.BrokerEvents;
 import io.penstock.broker.Connection;
 import io.penstock.broker.ConnectionKind;
+import io.penstock.broker.Identity;
 import io.penstock.broker.Management;
 import io.penstock.broker.UserLimits;
 import io.penstock.broker.internal.InternalClient;
@@ -24,6 +25,7 @@ import io.penstock.claims.RateLimits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -239,6 +241,47 @@ class LeafBoundsTest {
         assertThat(client.line()).startsWith("MSG $JS.d.API.INFO");
         hub.account(0, "A").restrict(new Restriction(Restriction.Level.STOP_ALL, "other"));
         assertThat(leaf.untilClosed()).contains("Account Suspended");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            "user":"a","lang":"go"     | attempted to connect to leaf node port
+            "user":"a","gateway":"g"   | from a gateway
+            "user":"a","cluster":"HUB" | remote leafnode has same cluster name
+            "user":"a","cluster":"a b" | cannot contain spaces
+            "user":"nobody"            | Authorization Violation
+            """)
+    void refusesALoginWithItsReason(String fields, String error) throws Exception {
+        RawClient peer = hub.dial(0);
+        peer.send("CONNECT {" + fields + "}\r\n");
+        assertThat(peer.untilClosed()).contains(error).doesNotContain("LS+");
+    }
+
+    @Test
+    void refusesTheControlPlanesUserAndEndsAnExpiredOne() throws Exception {
+        RawClient leaf = hub.leaf(0, "a", "edge", "E");
+        Identity expired = new Identity("a", null, null, null, null, List.of(), Instant.EPOCH, Identity.USER_EXPIRED);
+        hub.node(0).leaves().links().getFirst().connection().updateIdentity(expired);
+        assertThat(leaf.untilClosed()).contains(Identity.USER_EXPIRED);
+
+        hub.users.add(
+                "m",
+                "A",
+                new Identity("m", null, null, null, null, List.of(), null, Identity.USER_EXPIRED, true, false));
+        RawClient management = hub.dial(0);
+        management.send(TestingHub.connect("m", "edge", "E"));
+        assertThat(management.untilClosed()).contains("a management user cannot connect");
+    }
+
+    @Test
+    void anIsolatedLinkIsNotToldOfOtherLeaves() throws Exception {
+        RawClient isolated = hub.dial(0);
+        isolated.send(TestingHub.connect("a", "i", "I").replace("{", "{\"isolate\":true,"));
+        isolated.until("LS+ $LDS.");
+        hub.leaf(0, "a", "other", "O", "of.leaf");
+        hub.client(0, "a", "of.client");
+
+        assertThat(isolated.until("LS+ of.client")).doesNotContain("of.leaf");
     }
 
     @Test

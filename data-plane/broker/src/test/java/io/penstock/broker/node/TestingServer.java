@@ -87,6 +87,13 @@ final class TestingServer implements AutoCloseable {
             return this;
         }
 
+        void add(String user, String account, Identity identity) {
+            users.put(
+                    user,
+                    new AuthResult.Accepted(
+                            broker.accounts().getOrCreate(account), identity, Permissions.ALL, UserLimits.UNLIMITED));
+        }
+
         @Override
         public boolean announcesAuthentication(ConnectionType type) {
             return true;

@@ -1,0 +1,43 @@
+package io.penstock.server;
+
+import io.penstock.broker.Broker;
+import io.penstock.server.config.ServerOptions;
+import io.penstock.server.log.ServerLog;
+import java.net.InetSocketAddress;
+
+/** Says in the log where a node listens. */
+final class ListenerLog {
+    private ListenerLog() {}
+
+    static void print(ServerLog log, Broker broker, ServerOptions options) {
+        InetSocketAddress clients = broker.clientAddress();
+        log.info("Listening for client connections on "
+                + hostPort(options.broker().host(), clients));
+        if (options.broker().tls() != null) {
+            log.info("TLS " + (options.broker().allowNonTls() ? "available" : "required") + " for client connections");
+        }
+        InetSocketAddress cluster = broker.clusterAddress();
+        if (cluster != null) {
+            log.info("Cluster name is "
+                    + (options.clusterName() == null ? "not set; any other is met" : options.clusterName()));
+            log.info("Listening for route connections on "
+                    + hostPort(options.broker().cluster().host(), cluster));
+        }
+        InetSocketAddress leaves = broker.leaves().address();
+        if (leaves != null) {
+            log.info("Listening for leafnode connections on "
+                    + hostPort(options.broker().leaves().listener().host(), leaves));
+        }
+        InetSocketAddress webSocket = broker.webSocketAddress();
+        if (webSocket != null) {
+            String scheme = options.broker().webSocket().tls() == null ? "ws" : "wss";
+            log.info("Listening for websocket clients on " + scheme + "://"
+                    + hostPort(options.broker().webSocket().host(), webSocket));
+        }
+    }
+
+    /** The host as configured, the port as bound. */
+    static String hostPort(String host, InetSocketAddress bound) {
+        return (host.indexOf(':') >= 0 ? "[" + host + "]" : host) + ":" + bound.getPort();
+    }
+}
