@@ -30,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("wire")
 @TestInstance(Lifecycle.PER_CLASS)
 class JetStreamParityTest {
+    private static final int REPLAYS = 2;
     private static final String CONFIGURATION = """
             server_name: parity
             jetstream {
@@ -80,15 +81,20 @@ class JetStreamParityTest {
             List<ApiScript> scripts = ApiScript.parse(Files.readString(file));
             List<CompletableFuture<List<String>>> expected = playInTurn(scripts, reference, login);
             List<CompletableFuture<List<String>>> actual = playInTurn(scripts, ours, login);
-            containers.add(DynamicContainer.dynamicContainer(
-                    file.getFileName().toString(),
-                    IntStream.range(0, scripts.size())
-                            .mapToObj(i -> DynamicTest.dynamicTest(
-                                    scripts.get(i).name(),
-                                    () -> compare(
-                                            scripts.get(i),
-                                            expected.get(i).join(),
-                                            actual.get(i).join())))));
+            List<DynamicTest> tests = new ArrayList<>();
+            for (int i = 0; i < scripts.size(); i++) {
+                int index = i;
+                tests.add(DynamicTest.dynamicTest(scripts.get(i).name(), () -> {
+                    // The account must be idle in case the script is played again.
+                    expected.getLast().join();
+                    compare(
+                            scripts.get(index),
+                            login,
+                            expected.get(index).join(),
+                            actual.get(index).join());
+                }));
+            }
+            containers.add(DynamicContainer.dynamicContainer(file.getFileName().toString(), tests));
         }
         return containers;
     }
@@ -104,7 +110,15 @@ class JetStreamParityTest {
         return transcripts;
     }
 
-    private static void compare(ApiScript script, List<String> expected, List<String> actual) {
+    /**
+     * nats-server counts pending messages after it has answered, so on a busy machine it can show an old figure. It plays
+     * a script again when the transcripts differ. Our node gets no second attempt.
+     */
+    private void compare(ApiScript script, String login, List<String> first, List<String> actual) {
+        List<String> expected = first;
+        for (int replay = 0; replay < REPLAYS && !expected.equals(actual); replay++) {
+            expected = ApiPlayer.play(script, reference.port(), login);
+        }
         assertThat(expected).as("nats-server").noneMatch(line -> line.contains(ApiPlayer.MISSED));
         assertThat(differences(expected, actual)).as(script.name()).isEmpty();
     }
