@@ -40,7 +40,7 @@ public final class ApiPlayer implements AutoCloseable {
         client.read(LIMIT);
         client.send("CONNECT {\"verbose\":false,\"pedantic\":false,\"headers\":true,\"no_responders\":true" + connect
                 + "}\r\nSUB _INBOX.wire.* 1\r\nPING\r\n");
-        String pong = client.read(LIMIT);
+        String pong = read(LIMIT);
         if (!pong.equals("PONG")) {
             throw new IllegalStateException("instead of PONG the server sent " + pong);
         }
