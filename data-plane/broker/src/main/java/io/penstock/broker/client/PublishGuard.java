@@ -1,5 +1,7 @@
 package io.penstock.broker.client;
 
+import io.penstock.broker.internal.PublishRights;
+import io.penstock.broker.leaf.LinkRules;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.permission.ResponsePermission;
 import io.penstock.protocol.SubjectHash;
@@ -8,6 +10,7 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /**
  * Decides for one connection what it may publish: answers of its permissions are remembered by subject, and replies it
@@ -20,6 +23,7 @@ public final class PublishGuard {
     private static final int REPLY_BYTES = 112;
 
     private final Permissions permissions;
+    private final Predicate<String> deniedInDomain;
     private final SubscriptionMemory memory;
     private final byte[][] subjects = new byte[CACHED][];
     private final boolean[] answers = new boolean[CACHED];
@@ -38,7 +42,14 @@ public final class PublishGuard {
         }
     }
 
-    public PublishGuard(Permissions permissions, SubscriptionMemory memory) {
+    /**
+     * @param ofUser whose denials also hold for the subjects behind the API of this server's JetStream domain
+     * @param domain null for none
+     */
+    public PublishGuard(Permissions permissions, Permissions ofUser, String domain, SubscriptionMemory memory) {
+        PublishRights denials =
+                new PublishRights(false, List.of(), ofUser.publish().deny());
+        this.deniedInDomain = subject -> domain != null && !denials.allows(LinkRules.withoutDomain(subject, domain));
         this.memory = memory;
         this.permissions = permissions;
     }
@@ -48,7 +59,8 @@ public final class PublishGuard {
         byte[] cached = subjects[slot];
         if (cached == null || !Arrays.equals(cached, 0, cached.length, bytes, offset, offset + length)) {
             cached = Arrays.copyOfRange(bytes, offset, offset + length);
-            answers[slot] = permissions.canPublish(new String(cached, StandardCharsets.ISO_8859_1));
+            String subject = new String(cached, StandardCharsets.ISO_8859_1);
+            answers[slot] = permissions.canPublish(subject) && !deniedInDomain.test(subject);
             subjects[slot] = length <= LONGEST_CACHED ? cached : null;
         }
         return answers[slot] || (!replies.isEmpty() && takeReply(cached, now));

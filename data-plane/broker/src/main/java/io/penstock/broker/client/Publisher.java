@@ -68,7 +68,8 @@ final class Publisher {
         connection.outbound.egress.bind(connection.identity().management() ? null : counters.metered);
         request = said;
         unbind();
-        guard = new PublishGuard(permissions, connection.memory);
+        guard = new PublishGuard(
+                permissions, permissions, connection.context.node().identity().domain(), connection.memory);
         management = connection.identity().management();
         guarded = !permissions.publishesFreely();
     }

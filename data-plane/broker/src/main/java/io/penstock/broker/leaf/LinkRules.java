@@ -66,6 +66,16 @@ public final class LinkRules {
         return "$JS." + Subjects.fromUtf8(domain) + ".API.";
     }
 
+    /** The subject that JetStream acts on for a subject of this domain's API; any other subject as it is. */
+    public static String withoutDomain(String subject, String domain) {
+        String api = apiOf(domain);
+        if (!subject.startsWith(api)) {
+            return subject;
+        }
+        String rest = subject.substring(api.length());
+        return rest.startsWith("$") ? rest : "$JS.API." + rest;
+    }
+
     private static String subjectOf(String entry) {
         return entry.strip().split("[ \t]", 2)[0];
     }

@@ -79,7 +79,8 @@ final class LeafPublisher {
         link.outbound.egress.bind(counters.metered);
         cluster = bytes(link.peerCluster());
         Permissions inbound = agreed.rules().inbound();
-        guard = new PublishGuard(inbound, memory);
+        guard = new PublishGuard(
+                inbound, link.permissions(), link.context.identity().domain(), memory);
         guardsAll = !inbound.publish().allow().isEmpty()
                 || !inbound.publish().deny().stream().allMatch(subject -> subject.startsWith("$"));
     }

@@ -285,6 +285,21 @@ class LeafBoundsTest {
     }
 
     @Test
+    void aDenialAlsoHoldsBehindTheDomainsPrefix() throws Exception {
+        SubjectPermission publish =
+                new SubjectPermission(List.of(), List.of("$KV.secret.>", "$JS.API.STREAM.DELETE.*"));
+        hub.users.add("narrow", "A", new Permissions(publish, SubjectPermission.ALL, null), UserLimits.UNLIMITED);
+        RawClient watcher = hub.client(0, "a", "$JS.>");
+        String lines =
+                "%1$s $JS.d.API.$KV.secret.k 0\r\n\r\n%1$s $JS.d.API.STREAM.DELETE.S 0\r\n\r\n%1$s $JS.d.API.INFO 0\r\n\r\n";
+
+        hub.client(0, "narrow").exchange(lines.formatted("PUB"));
+        sendAndEnd(hub.leaf(0, "narrow", "edge", "E"), lines.formatted("LMSG"));
+
+        assertThat(messages(watcher)).isNotEmpty().containsOnly("MSG $JS.d.API.INFO 0 0");
+    }
+
+    @Test
     void aPongOvertakesABacklog() throws Exception {
         RawClient leaf = hub.leaf(0, "a", "edge", "E", "x");
         RawClient client = hub.client(0, "a", "seen");

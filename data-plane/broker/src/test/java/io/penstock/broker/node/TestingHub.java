@@ -51,7 +51,7 @@ final class TestingHub implements AutoCloseable {
                         .build());
             }
             Broker node = Brokers.create(
-                    new ServerIdentity("N" + i, "n" + i, ServerIdentity.PROTOCOL_VERSION, "HUB", null, null, "0.1.0"),
+                    new ServerIdentity("N" + i, "n" + i, ServerIdentity.PROTOCOL_VERSION, "HUB", "d", null, "0.1.0"),
                     builder.build());
             all.add(new TestingServer.Users(node, false)
                     .add("a", "A", Permissions.ALL, UserLimits.UNLIMITED)
