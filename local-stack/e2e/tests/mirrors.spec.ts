@@ -20,7 +20,7 @@ test('a stream is shared, mirrored by another organisation, revoked and promoted
   const origin = theirs.getByRole('table', { name: 'Origins of THEIR_PRICES' });
   await expect(origin).toContainText('Up to date');
   await expect(origin).toContainText(`shared by ${owner.who.organisation}`);
-  await expect(theirs.getByRole('region', { name: 'Message 2' })).toContainText('milk 2');
+  await expect(theirs.getByRole('region', { name: 'Message 2' })).toContainText(/Subjectprices\.milk.*milk 2/);
 
   await page.getByRole('button', { name: /Revoke share of PRICES/ }).click();
   await confirmByName(page, 'Revoke share', 'PRICES');

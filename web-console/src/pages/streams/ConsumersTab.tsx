@@ -110,7 +110,7 @@ export function ConsumersTab({ account, stream }: { account: string; stream: Str
                 <td className={measured ? 'num from-desk' : 'num ink3 from-desk'}>{measured === null ? '–' : rate(measured)}</td>
                 <td className={consumer.num_pending === '0' ? 'num ink3' : 'num'}>{count(consumer.num_pending)}</td>
                 <td className="from-desk">
-                  <LevelTube thin percent={share(consumer.num_pending, stream.state.messages) ?? 0} tone={finding.state === 'watch' ? 'watch' : finding.state === 'held' ? 'held' : 'water'} title={`${count(consumer.num_pending)} of ${count(stream.state.messages)} not yet delivered`} />
+                  <LevelTube thin percent={share(consumer.num_pending, stream.state.messages) ?? 0} tone={finding.state === 'watch' || finding.state === 'fault' ? finding.state : finding.state === 'held' ? 'held' : 'water'} title={`${count(consumer.num_pending)} of ${count(stream.state.messages)} not yet delivered`} />
                 </td>
                 <td className={consumer.num_ack_pending === 0 ? 'num ink3' : 'num'}>{count(consumer.num_ack_pending)}</td>
                 <td className={consumer.num_redelivered === 0 ? 'num ink3 from-desk' : 'num from-desk'}>{count(consumer.num_redelivered)}</td>

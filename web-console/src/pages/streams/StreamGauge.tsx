@@ -25,7 +25,7 @@ function outletOf(consumer: Consumer, stream: Stream, measured: number | null, a
     rate: measured,
     rateText: consumer.paused ? 'paused' : measured === null ? '–' : rate(measured),
     behind: behind === 0n ? 'up to date' : `${fitCount(behind)} behind`,
-    ...(finding.state === 'watch' ? { behindTone: 'watch' as const } : finding.state === 'held' ? { behindTone: 'held' as const } : {}),
+    ...(finding.state === 'watch' || finding.state === 'fault' ? { behindTone: 'watch' as const } : finding.state === 'held' ? { behindTone: 'held' as const } : {}),
     level: share(behind, big(stream.state.messages)) ?? 0,
     levelTitle: `${count(behind)} of ${count(stream.state.messages)} kept messages not yet delivered`,
   };
