@@ -38,14 +38,14 @@ export function originStatus(name: string, change: Partial<SourceStatus> = {}): 
 
 function deadLetter(seq: number, consumer: string, at: number): DeadLetter {
   const terminated = seq % 3 === 0;
-  const data = JSON.stringify({ id: `ord_${seq}`, total: 120 + seq, currency: terminated ? 'XXX' : 'EUR' });
+  const data = JSON.stringify({ id: `ord_${seq}`, total: 120 + seq, currency: terminated ? 'ZWD' : 'EUR' });
   return {
     dead_letter_stream: 'ORDERS_DLQ',
     seq: String(seq),
     time: iso(at),
     dead_letter_subject: `dlq.orders.${consumer}`,
     reason: terminated ? 'terminated' : 'max_deliver',
-    detail: terminated ? 'currency XXX is not one that the ledger knows' : null,
+    detail: terminated ? 'currency ZWD is not one that the ledger knows' : null,
     deliveries: terminated ? 1 : 5,
     stream: 'ORDERS',
     consumer,

@@ -56,7 +56,8 @@ export function useRevokeStreamShare() {
     changes: CHANGES,
     send: (share: StreamShare) =>
       api.DELETE('/v1/stream-shares/{stream_share}', {
-        params: { path: { stream_share: share.id }, header: { 'If-Match': share.etag } },
+        // The other account changes the version when it accepts, and that must not stop a revocation.
+        params: { path: { stream_share: share.id }, header: { 'If-Match': '*' } },
       }),
   });
 }
