@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.nats.client.Connection;
 import io.nats.client.JetStreamManagement;
+import io.nats.client.JetStreamOptions;
 import io.nats.client.KeyValueOptions;
 import io.nats.client.Message;
 import io.nats.client.PushSubscribeOptions;
@@ -22,10 +23,14 @@ import io.nats.client.api.Source;
 import io.nats.client.api.StreamConfiguration;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -38,6 +43,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("wire")
 class LeafJetStreamWireTest {
     private static final int SLOW_BYTES_PER_SECOND = 50_000 / 8;
+
+    /** For requests that are repeated: a cluster without a leader does not answer. */
+    private static final JetStreamOptions RETRIED =
+            JetStreamOptions.builder().requestTimeout(Duration.ofSeconds(5)).build();
 
     private final int port = TestingPorts.free(1).getFirst();
 
@@ -97,18 +106,26 @@ class LeafJetStreamWireTest {
     }
 
     private static long stored(Connection at, String stream) throws Exception {
-        return at.jetStreamManagement().getStreamInfo(stream).getStreamState().getMsgCount();
+        return at.jetStreamManagement(RETRIED)
+                .getStreamInfo(stream)
+                .getStreamState()
+                .getMsgCount();
     }
 
     private static void assertCopied(Connection at, String stream, String subjects, int count) throws Exception {
-        await(count + " messages in " + stream, () -> stored(at, stream) >= count);
-        assertThat(stored(at, stream)).isEqualTo(count);
-        Subscription all = at.jetStream()
-                .subscribe(
+        await(count + " messages in " + stream, () -> stored(at, stream) == count);
+        AtomicReference<Subscription> reader = new AtomicReference<>();
+        await(
+                "a consumer",
+                () -> reader.compareAndSet(
                         null,
-                        PushSubscribeOptions.builder().stream(stream)
-                                .ordered(true)
-                                .build());
+                        at.jetStream(RETRIED)
+                                .subscribe(
+                                        null,
+                                        PushSubscribeOptions.builder().stream(stream)
+                                                .ordered(true)
+                                                .build())));
+        Subscription all = reader.get();
         for (int i = 0; i < count; i++) {
             Message message = all.nextMessage(PATIENCE);
             assertThat(message.getSubject() + " " + new String(message.getData(), StandardCharsets.UTF_8))
@@ -151,6 +168,50 @@ class LeafJetStreamWireTest {
             assertCopied(hub, "UP" + kind, "UP", count);
             assertCopied(edge, "DOWN" + kind, "DOWN", count);
         }
+    }
+
+    @Test
+    void aClusterKeepsCopyingWhenTheNodeWithTheLinkIsKilled() throws Exception {
+        List<Integer> ports = TestingPorts.free(6);
+        String routes = IntStream.range(0, 3)
+                .mapToObj(i -> "\"nats://127.0.0.1:" + ports.get(i) + "\"")
+                .collect(Collectors.joining(","));
+        List<TestingNode> nodes = new ArrayList<>();
+        for (int i = 0; i < 3; i++) {
+            nodes.add(sites.start(
+                    OURS, "hub" + i, withDomain("hub") + """
+         cluster { name: HUB, listen: "127.0.0.1:%d", routes: [%s] }
+         leafnodes { listen: "127.0.0.1:%d", authorization { timeout: 30 } }
+         """.formatted(ports.get(i), routes, ports.get(3 + i))));
+        }
+        // The edge knows one node, and learns the others from it.
+        String remote = remote("a", ports.get(3), "account: A").replace("ignore_discovered_servers: true, ", "");
+        Connection edge = sites.connect(sites.start(REFERENCE, "edge", withDomain("edge") + remote), "a");
+        Connection hub = sites.connect(nodes.get(2), "a");
+        edge.jetStreamManagement()
+                .addStream(StreamConfiguration.builder()
+                        .name("UP")
+                        .subjects("UP.*")
+                        .build());
+        StreamConfiguration mirror = StreamConfiguration.builder()
+                .name("UPM")
+                .replicas(3)
+                .mirror(Mirror.builder().name("UP").domain("edge").build())
+                .build();
+        await("a mirror on three nodes", () -> hub.jetStreamManagement(RETRIED).addStream(mirror) != null);
+        settle(edge, hub);
+        assertDomainsApart(hub, "hub", edge, "edge");
+
+        int count = 600;
+        for (int i = 0; i < count; i++) {
+            edge.jetStream().publish("UP." + i % 3, bytes(Integer.toString(i)));
+            if (i == count / 2) {
+                await("a flow", () -> stored(hub, "UPM") > 0);
+                nodes.getFirst().close();
+            }
+        }
+
+        assertCopied(hub, "UPM", "UP", count);
     }
 
     private static void assertDomainsApart(Connection owner, String domain, Connection visitor, String visitorsDomain)
