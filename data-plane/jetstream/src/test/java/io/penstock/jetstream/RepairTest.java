@@ -36,8 +36,12 @@ class RepairTest {
     }
 
     private static StreamMachine machine(Node node) {
+        return machine(node, "S");
+    }
+
+    private static StreamMachine machine(Node node, String name) {
         return node.engine.streams().all().stream()
-                .filter(s -> s.config().name().equals("S"))
+                .filter(s -> s.config().name().equals(name))
                 .findFirst()
                 .orElseThrow();
     }
@@ -77,6 +81,21 @@ class RepairTest {
         assertThat(leader.hosts.repairCounts().diverged()).isEqualTo(1);
         assertThat(follower.hosts.repairCounts().repaired()).isEqualTo(1);
         assertThat(machine(follower).store().state().messages()).isEqualTo(130);
+    }
+
+    @Test
+    void aRepairedReplicaHasThePositionOfItsSource() {
+        nodes.create("C", "\"sources\":[{\"name\":\"S\"}]");
+        nodes.cluster.run(5 * SECOND);
+        Node follower = nodes.nodes.get(nodes.follower());
+        assertThat(machine(follower, "C").store().remove(17, false)).isTrue();
+        compare();
+        publish(60, 70);
+        nodes.cluster.run(5 * SECOND);
+
+        assertEqualReplicas();
+        assertThat(follower.hosts.repairCounts().repaired()).isEqualTo(1);
+        assertThat(machine(follower, "C").store().state().messages()).isEqualTo(70);
     }
 
     @Test
