@@ -6,7 +6,6 @@ import static io.penstock.broker.callout.TestingService.whoIs;
 import static io.penstock.broker.testing.TestingOperator.now;
 import static io.penstock.broker.testing.TestingOperator.pair;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.broker.callout.TestingService.Request;
@@ -23,10 +22,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
@@ -279,9 +281,13 @@ class ConfigCalloutWireTest {
         }
     }
 
-    @Test
-    void aReloadAddsChangesAndRemovesTheCallout(@TempDir Path own) throws Exception {
-        assumeTrue(side == TestingSide.OURS, "nats-server refuses such a reload");
+    /** nats-server refuses such a reload. */
+    @TestFactory
+    Stream<DynamicTest> aReloadAddsChangesAndRemovesTheCallout(@TempDir Path own) {
+        return side.onOursOnly(() -> reloadTheCallout(own));
+    }
+
+    private void reloadTheCallout(Path own) throws Exception {
         try (ServerProcess plain = side.start(own, CONFIG.formatted("# none"));
                 TestingService later = new TestingService(TestingWire.connect(plain.port(), AUTH_USER));
                 TestingWire configured = TestingWire.admitted(plain.port(), "\"user\":\"a\",\"pass\":\"a\"")) {

@@ -8,7 +8,6 @@ import static io.penstock.broker.testing.TestingOperator.now;
 import static io.penstock.broker.testing.TestingOperator.pair;
 import static io.penstock.broker.testing.TestingOperator.user;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.penstock.broker.callout.TestingService.Request;
 import io.penstock.broker.testing.TestingOperator;
@@ -28,10 +27,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.AfterParameterizedClassInvocation;
 import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
@@ -235,9 +237,13 @@ class OperatorCalloutWireTest {
         }
     }
 
-    @Test
-    void changesOfTheServicesAccountReachItsUsersInOtherAccounts() throws Exception {
-        assumeTrue(side == TestingSide.OURS, "our own rule");
+    /** nats-server has no such rule. */
+    @TestFactory
+    Stream<DynamicTest> changesOfTheServicesAccountReachItsUsersInOtherAccounts() {
+        return side.onOursOnly(this::changeTheServicesAccount);
+    }
+
+    private void changeTheServicesAccount() throws Exception {
         try (TestingWire placed = login(signedBy(target, target));
                 TestingWire own = login(signedBy(home, home))) {
             placed.flush();

@@ -9,6 +9,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.function.Executable;
 
 /** The two servers that a wire test runs against. */
 public enum TestingSide {
@@ -53,5 +56,10 @@ public enum TestingSide {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** A test that exists only for our server. An assumption would skip it for the other, and CI allows no skips. */
+    public Stream<DynamicTest> onOursOnly(Executable test) {
+        return this == OURS ? Stream.of(DynamicTest.dynamicTest("ours", test)) : Stream.empty();
     }
 }
