@@ -114,7 +114,7 @@ final class EdgeCommand implements Callable<Integer> {
             }
             Duration rest = selection.seconds(30);
             long cpu = hub.cpuNanos();
-            Thread.sleep(rest);
+            Period.elapse(rest);
             long after = hub.residentMib();
             System.out.printf(
                     "%-9s %,d of %,d idle links open in %,d accounts: resident %d to %d MiB, %,d KiB a link, %.1f %% of a core%n",
