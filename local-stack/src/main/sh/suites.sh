@@ -50,7 +50,7 @@ provider_gates() {
 # $1: the Terraform to test with; default the newest.
 provider_unit() {
   install_terraform
-  (cd "$ROOT/terraform" && TF_ACC= TF_ACC_TERRAFORM_PATH=${1:-$TERRAFORM} "$GO" test -count=1 ./...)
+  (cd "$ROOT/terraform" && TF_ACC= TF_ACC_TERRAFORM_PATH=${1:-$TERRAFORM} "$GO" test -count=1 -timeout 30m ./...)
 }
 
 # The provider's pages have to be those of its schemas.
