@@ -160,6 +160,11 @@ resource "penstock_share" "s" {
   export         = penstock_export.e.id
   target_account = penstock_account.b.id
 }
+resource "penstock_stream_share" "s" {
+  account        = penstock_account.a.id
+  stream         = penstock_stream.plain.name
+  target_account = penstock_account.b.id
+}
 resource "penstock_import" "i" {
   account        = penstock_account.b.id
   name           = "ask"
