@@ -81,7 +81,7 @@ final class MirrorScenarios {
             List<Double> millis = new ArrayList<>();
             for (int round = 0; round < servers.rounds(); round++) {
                 origin.stop(true);
-                LockSupport.parkNanos(OUTAGE.toNanos());
+                Period.elapse(OUTAGE);
                 origin.start();
                 long messages = publish(connection);
                 long begin = System.nanoTime();
@@ -152,12 +152,12 @@ final class MirrorScenarios {
     }
 
     /** Measures twice: checkpoints and the compiler are still at work in the first period. */
-    private void idle(Cluster server, String what) throws IOException {
+    private void idle(Cluster server, String what) throws IOException, InterruptedException {
         Duration period = size.seconds(30);
         for (String which : List.of("first", "next")) {
             long cpu = server.cpuNanos();
             long begin = System.nanoTime();
-            LockSupport.parkNanos(period.toNanos());
+            Period.elapse(period);
             System.out.printf(
                     "%s: %.1f %% of a core over the %s %.1f s%n",
                     what,
