@@ -224,7 +224,7 @@ public final class Reconciler implements LeaderTask {
         }
     }
 
-    /** This finds the streams that are missing here, or on their way here. */
+    /** Walks the group's assignments, to create missing streams and import those that move here. */
     private void allAssigned() {
         Assignments view = group.assignments();
         Consumer<StreamAssignment> compare = listed -> {

@@ -63,7 +63,7 @@ final class MessageExpiry {
             end(stream, stream.expiry().poll(now), now, legacy);
         }
         if (left == 0 && limit == 0) {
-            // Releases without the limit drop one more entry here and keep its message. Replicas must agree with them.
+            // Earlier releases drop one more index entry here without removing its message. All replicas must match.
             stream.expiry().poll(now);
         }
         long horizon = now - stream.config().maxAge();

@@ -91,8 +91,8 @@ final class ExpiryTimer {
 
     /**
      * The end of the next slice of a backlog of messages past their age; 0 when a tick should remove them. A tick reads
-     * each message. A purge reads none and ends where
-     * its record says, but it leaves no markers and makes consumers count their pending messages again.
+     * each message. A purge reads none, but it leaves no markers and makes consumers count their pending messages
+     * again.
      */
     private long backlogSliceEnd() {
         StreamConfig config = machine.config();
