@@ -159,6 +159,9 @@
       <resource>
         <directory>src/main/openapi</directory>
         <targetPath>openapi</targetPath>
+        <includes>
+          <include>openapi.json</include>
+        </includes>
       </resource>
       <!-- The console's build, when there is one: this build never runs npm. -->
       <resource>

@@ -4,666 +4,6 @@
  */
 
 export interface paths {
-    "/v1/signup": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /** Start a sign-up */
-        post: operations["createSignup"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/signup/{signup}/verify": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /**
-         * Verify with the code
-         * @description A wrong code is 422 validation_failed with `params.tries_left`; after five wrong ones, or ten minutes, 409 state_conflict: ask for a new code.
-         */
-        post: operations["verifySignup"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/signup/verify-link": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /** Verify with the mail's link */
-        post: operations["verifySignupLink"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/signup/by-invitation": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /**
-         * Make a login and accept an invitation
-         * @description For an invited address that has no login; 409 `already_exists` if it has one. The person gets no organisation of their own.
-         */
-        post: operations["signUpByInvitation"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/signup/{signup}/resend": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /**
-         * Send a new code and link
-         * @description Every 60 s, five times a day; else 429.
-         */
-        post: operations["resendSignup"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/auth/login": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Sign in through the identity provider */
-        get: operations["login"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/auth/logout": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /** Sign out here and at the identity provider */
-        post: operations["logout"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/me": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Who is signed in */
-        get: operations["getMe"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/openapi.json": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** This document */
-        get: operations["getOpenApi"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/orgs": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Own organisations */
-        get: operations["listOrganizations"];
-        put?: never;
-        /**
-         * Start an organisation
-         * @description The caller becomes its owner. Its first project and account follow within seconds; `GET /v1/me` shows the progress. A person starts at most five by default.
-         */
-        post: operations["createOrganization"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/orgs/{org}": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Read an organisation */
-        get: operations["getOrganization"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        /** Rename an organisation */
-        patch: operations["updateOrganization"];
-        trace?: never;
-    };
-    "/v1/orgs/{org}/projects": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** List projects */
-        get: operations["listProjects"];
-        put?: never;
-        /** Create a project */
-        post: operations["createProject"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/projects/{project}": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Read a project */
-        get: operations["getProject"];
-        put?: never;
-        post?: never;
-        /** Delete an empty project */
-        delete: operations["deleteProject"];
-        options?: never;
-        head?: never;
-        /** Rename a project */
-        patch: operations["updateProject"];
-        trace?: never;
-    };
-    "/v1/projects/{project}/accounts": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** List accounts */
-        get: operations["listAccounts"];
-        put?: never;
-        /**
-         * Create an account
-         * @description Comes with a signing-key group `default`.
-         */
-        post: operations["createAccount"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Read an account */
-        get: operations["getAccount"];
-        put?: never;
-        post?: never;
-        /** Delete an account; it can be restored for a while */
-        delete: operations["deleteAccount"];
-        options?: never;
-        head?: never;
-        /** Rename an account */
-        patch: operations["updateAccount"];
-        trace?: never;
-    };
-    "/v1/accounts/{account}/connect-info": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Where clients connect */
-        get: operations["getConnectInfo"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/onboarding": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Onboarding checklist */
-        get: operations["getOnboarding"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/onboarding/dismiss": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /** Hide the checklist */
-        post: operations["dismissOnboarding"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/signing-key-groups": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** List signing-key groups */
-        get: operations["listSigningKeyGroups"];
-        put?: never;
-        /** Create a signing-key group */
-        post: operations["createSigningKeyGroup"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/signing-key-groups/{group}": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Read a signing-key group */
-        get: operations["getSigningKeyGroup"];
-        put?: never;
-        post?: never;
-        /** Delete a signing-key group without users */
-        delete: operations["deleteSigningKeyGroup"];
-        options?: never;
-        head?: never;
-        /**
-         * Change a signing-key group
-         * @description A changed template closes the connections of the group's users; clients reconnect with the new rights.
-         */
-        patch: operations["updateSigningKeyGroup"];
-        trace?: never;
-    };
-    "/v1/accounts/{account}/users": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** List users */
-        get: operations["listUsers"];
-        put?: never;
-        /** Create a user */
-        post: operations["createUser"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/users/{user}": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Read a user */
-        get: operations["getUser"];
-        put?: never;
-        post?: never;
-        /** Delete a user and revoke what was issued */
-        delete: operations["deleteUser"];
-        options?: never;
-        head?: never;
-        /** Change a user */
-        patch: operations["updateUser"];
-        trace?: never;
-    };
-    "/v1/users/{user}/actions/issue": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /** Issue a JWT to a user */
-        post: operations["issueCredential"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/users/{user}/actions/revoke": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /**
-         * Revoke everything issued to a user
-         * @description Live connections are closed within seconds. The user can be issued to again, with a new key.
-         */
-        post: operations["revokeUser"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/users/{user}/issuances": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Issuances of a user */
-        get: operations["listUserIssuances"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/issuances": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Issuances of an account */
-        get: operations["listAccountIssuances"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/credentials": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /** Create a user and issue to it in one step */
-        post: operations["createCredential"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/streams": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** List streams */
-        get: operations["listStreams"];
-        put?: never;
-        /** Create a stream */
-        post: operations["createStream"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/streams/{stream}": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Read a stream */
-        get: operations["getStream"];
-        put?: never;
-        post?: never;
-        /** Delete a stream with its messages and consumers */
-        delete: operations["deleteStream"];
-        options?: never;
-        head?: never;
-        /** Change a stream */
-        patch: operations["updateStream"];
-        trace?: never;
-    };
-    "/v1/accounts/{account}/streams/{stream}/actions/purge": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /** Purge messages */
-        post: operations["purgeStream"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/streams/{stream}/messages": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /**
-         * Browse messages
-         * @description Reads one message at a time by sequence; makes no consumer and changes nothing, on work queues too. Without `start_seq` and `last`: from the first message. `page[size]` at most 100.
-         */
-        get: operations["listMessages"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/streams/{stream}/messages/{seq}": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /**
-         * Read one message whole
-         * @description The payload is never cut, whatever its size. Its bytes are the UTF-8 of `data`, or its base64 decoding.
-         */
-        get: operations["getMessage"];
-        put?: never;
-        post?: never;
-        /** Delete one message */
-        delete: operations["deleteMessage"];
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/streams/{stream}/subjects": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Subjects with their message counts */
-        get: operations["listSubjects"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/streams/{stream}/consumers": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** List consumers */
-        get: operations["listConsumers"];
-        put?: never;
-        /** Create a consumer */
-        post: operations["createConsumer"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/streams/{stream}/consumers/{consumer}": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Read a consumer */
-        get: operations["getConsumer"];
-        put?: never;
-        post?: never;
-        /** Delete a consumer */
-        delete: operations["deleteConsumer"];
-        options?: never;
-        head?: never;
-        /** Change a consumer */
-        patch: operations["updateConsumer"];
-        trace?: never;
-    };
-    "/v1/orgs/{org}/audit-events": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Audit events, newest first */
-        get: operations["listAuditEvents"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
     "/v1/principal": {
         parameters: {
             query?: never;
@@ -886,76 +226,55 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/v1/orgs/{org}/service-accounts": {
+    "/v1/projects/{project}/accounts": {
         parameters: {
             query?: never;
             header?: never;
             path?: never;
             cookie?: never;
         };
-        /** List service accounts */
-        get: operations["listServiceAccounts"];
+        /** List accounts */
+        get: operations["listAccounts"];
         put?: never;
         /**
-         * Create a service account
-         * @description It has no rights until it gets a role.
+         * Create an account
+         * @description Comes with a signing-key group `default`.
          */
-        post: operations["createServiceAccount"];
+        post: operations["createAccount"];
         delete?: never;
         options?: never;
         head?: never;
         patch?: never;
         trace?: never;
     };
-    "/v1/service-accounts/{service_account}": {
+    "/v1/accounts/{account}": {
         parameters: {
             query?: never;
             header?: never;
             path?: never;
             cookie?: never;
         };
-        /** Read a service account */
-        get: operations["getServiceAccount"];
+        /** Read an account */
+        get: operations["getAccount"];
         put?: never;
         post?: never;
-        /** Delete a service account and revoke its tokens */
-        delete: operations["deleteServiceAccount"];
+        /** Delete an account; it can be restored for a while */
+        delete: operations["deleteAccount"];
         options?: never;
         head?: never;
-        /** Change a service account */
-        patch: operations["updateServiceAccount"];
+        /** Rename an account */
+        patch: operations["updateAccount"];
         trace?: never;
     };
-    "/v1/service-accounts/{service_account}/tokens": {
+    "/v1/accounts/{account}/connect-info": {
         parameters: {
             query?: never;
             header?: never;
             path?: never;
             cookie?: never;
         };
-        /** List tokens of a service account */
-        get: operations["listServiceAccountTokens"];
-        put?: never;
-        /**
-         * Make a token
-         * @description The secret is in this answer only. At most 10 live tokens each. A caller cannot make a token that may more than the caller.
-         */
-        post: operations["createServiceAccountToken"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/orgs/{org}/tokens": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** List all tokens of an organisation, personal ones too */
-        get: operations["listTokens"];
+        /** Where clients connect */
+        get: operations["getConnectInfo"];
         put?: never;
         post?: never;
         delete?: never;
@@ -964,29 +283,24 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/v1/tokens/{token}": {
+    "/v1/accounts/{account}/onboarding": {
         parameters: {
             query?: never;
             header?: never;
             path?: never;
             cookie?: never;
         };
-        /** Read a token's metadata */
-        get: operations["getToken"];
+        /** Onboarding checklist */
+        get: operations["getOnboarding"];
         put?: never;
         post?: never;
-        /**
-         * Revoke a token
-         * @description From the next call on it is refused. Repeating it is harmless.
-         */
-        delete: operations["revokeToken"];
+        delete?: never;
         options?: never;
         head?: never;
-        /** Change, disable or enable a token */
-        patch: operations["updateToken"];
+        patch?: never;
         trace?: never;
     };
-    "/v1/tokens/{token}/actions/rotate": {
+    "/v1/accounts/{account}/onboarding/dismiss": {
         parameters: {
             query?: never;
             header?: never;
@@ -995,61 +309,8 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /** Give a token a new secret */
-        post: operations["rotateToken"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/me/tokens": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** List own personal tokens */
-        get: operations["listPersonalTokens"];
-        put?: never;
-        /** Make a personal token */
-        post: operations["createPersonalToken"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/me/tokens/{token}": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Read an own token's metadata */
-        get: operations["getPersonalToken"];
-        put?: never;
-        post?: never;
-        /** Revoke an own token */
-        delete: operations["revokePersonalToken"];
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/me/tokens/{token}/actions/rotate": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /** Give an own token a new secret */
-        post: operations["rotatePersonalToken"];
+        /** Hide the checklist */
+        post: operations["dismissOnboarding"];
         delete?: never;
         options?: never;
         head?: never;
@@ -1068,569 +329,6 @@ export interface paths {
         /** Restore a deleted account */
         post: operations["restoreAccount"];
         delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/exports": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** List an exports */
-        get: operations["listExports"];
-        put?: never;
-        /** Create an export */
-        post: operations["createExport"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/exports/{export}": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Get an export */
-        get: operations["getExport"];
-        put?: never;
-        post?: never;
-        /** Delete an export */
-        delete: operations["deleteExport"];
-        options?: never;
-        head?: never;
-        /** Change an export */
-        patch: operations["updateExport"];
-        trace?: never;
-    };
-    "/v1/exports/{export}/shares": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** List shares of an export */
-        get: operations["listShares"];
-        put?: never;
-        /** Offer an export to an account */
-        post: operations["createShare"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/shares/{share}": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Get a share */
-        get: operations["getShare"];
-        put?: never;
-        post?: never;
-        /** Take a share back; its imports stop */
-        delete: operations["deleteShare"];
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/offers": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** List what is offered to an account */
-        get: operations["listOffers"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/offers/{share}": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Get an offer */
-        get: operations["getOffer"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/offers/{share}/actions/accept": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /** Accept an offer */
-        post: operations["acceptOffer"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/offers/{share}/actions/decline": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /** Decline an offer; its imports stop */
-        post: operations["declineOffer"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/imports": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** List an imports */
-        get: operations["listImports"];
-        put?: never;
-        /** Create an import */
-        post: operations["createImport"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/imports/{import}": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Get an import */
-        get: operations["getImport"];
-        put?: never;
-        post?: never;
-        /** Delete an import */
-        delete: operations["deleteImport"];
-        options?: never;
-        head?: never;
-        /** Change an import */
-        patch: operations["updateImport"];
-        trace?: never;
-    };
-    "/v1/accounts/{account}/revocations": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** List revocations in force */
-        get: operations["listRevocations"];
-        put?: never;
-        /** Revoke JWTs of a user key */
-        post: operations["createRevocation"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/revocations/{nkey}": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Get a revocation */
-        get: operations["getRevocation"];
-        put?: never;
-        post?: never;
-        /** Take a revocation back; refused while a JWT would be good again */
-        delete: operations["deleteRevocation"];
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/users/{user}/actions/rotate": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /** Issue a new JWT and revoke the earlier ones after an overlap */
-        post: operations["rotateCredential"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/issuances/{issuance}": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Get an issuance */
-        get: operations["getIssuance"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/issuances/{issuance}/actions/revoke": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /** Revoke the key of one issuance */
-        post: operations["revokeIssuance"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/signing-key-groups/{group}/actions/rotate": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /** Make a new signing key */
-        post: operations["rotateSigningKey"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/deleted-streams": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** List deleted streams and buckets that can be restored */
-        get: operations["listDeletedStreams"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/streams/{stream}/actions/restore": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /** Restore a deleted stream */
-        post: operations["restoreStream"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/streams/{stream}/consumers/{consumer}/actions/pause": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /** Pause a consumer until a time */
-        post: operations["pauseConsumer"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/streams/{stream}/consumers/{consumer}/actions/resume": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /** Let a paused consumer go on */
-        post: operations["resumeConsumer"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/streams/{stream}/consumers/{consumer}/actions/reset": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /** Move a consumer to another position */
-        post: operations["resetConsumer"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/streams/{stream}/consumers/{consumer}/actions/unpin": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /** Take the pin from the client that holds it */
-        post: operations["unpinConsumer"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/kv": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** List a KV buckets */
-        get: operations["listKvBuckets"];
-        put?: never;
-        /** Create a KV bucket */
-        post: operations["createKvBucket"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/kv/{bucket}": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Get a KV bucket */
-        get: operations["getKvBucket"];
-        put?: never;
-        post?: never;
-        /** Delete a KV bucket */
-        delete: operations["deleteKvBucket"];
-        options?: never;
-        head?: never;
-        /** Change a KV bucket */
-        patch: operations["updateKvBucket"];
-        trace?: never;
-    };
-    "/v1/accounts/{account}/kv/{bucket}/actions/restore": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /** Restore a deleted KV bucket */
-        post: operations["restoreKvBucket"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/kv/{bucket}/entries": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** List keys */
-        get: operations["listKvKeys"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/kv/{bucket}/entries/{key}": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Get the value of a key */
-        get: operations["getKvEntry"];
-        /** Set the value of a key */
-        put: operations["putKvEntry"];
-        post?: never;
-        /** Delete a key; its history stays unless purged */
-        delete: operations["deleteKvEntry"];
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/objects": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** List an object buckets */
-        get: operations["listObjectBuckets"];
-        put?: never;
-        /** Create an object bucket */
-        post: operations["createObjectBucket"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/objects/{bucket}": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Get an object bucket */
-        get: operations["getObjectBucket"];
-        put?: never;
-        post?: never;
-        /** Delete an object bucket */
-        delete: operations["deleteObjectBucket"];
-        options?: never;
-        head?: never;
-        /** Change an object bucket */
-        patch: operations["updateObjectBucket"];
-        trace?: never;
-    };
-    "/v1/accounts/{account}/objects/{bucket}/actions/restore": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /** Restore a deleted object bucket */
-        post: operations["restoreObjectBucket"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/objects/{bucket}/items": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** List objects */
-        get: operations["listObjects"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/objects/{bucket}/items/{item}": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Get what is known of an object */
-        get: operations["getObject"];
-        put?: never;
-        post?: never;
-        /** Delete an object */
-        delete: operations["deleteObject"];
         options?: never;
         head?: never;
         patch?: never;
@@ -1664,83 +362,6 @@ export interface paths {
         get: operations["listOperations"];
         put?: never;
         post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/cluster": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Nodes, zones and groups that carry the account's streams */
-        get: operations["getCluster"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/password-reset": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /**
-         * Ask for a new password by mail
-         * @description The answer is the same for every address. A mail goes out once a minute and five times a day at most.
-         */
-        post: operations["requestPasswordReset"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/password-reset/confirm": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /**
-         * Choose a new password
-         * @description The link works once, for an hour. All sessions of the person end.
-         */
-        post: operations["confirmPasswordReset"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/me/actions/delete": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /**
-         * Delete the own person
-         * @description Memberships, roles and personal tokens end at once; 30 days later nothing is left. Signing up again within that time brings the person back without them. 409 last_owner or has_dependents while an organisation would be left without an owner, or with accounts and nobody.
-         */
-        post: operations["deleteMe"];
         delete?: never;
         options?: never;
         head?: never;
@@ -2131,6 +752,1457 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/accounts/{account}/streams/{stream}/consumers": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List consumers */
+        get: operations["listConsumers"];
+        put?: never;
+        /** Create a consumer */
+        post: operations["createConsumer"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/consumers/{consumer}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read a consumer */
+        get: operations["getConsumer"];
+        put?: never;
+        post?: never;
+        /** Delete a consumer */
+        delete: operations["deleteConsumer"];
+        options?: never;
+        head?: never;
+        /** Change a consumer */
+        patch: operations["updateConsumer"];
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/consumers/{consumer}/actions/pause": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Pause a consumer until a time */
+        post: operations["pauseConsumer"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/consumers/{consumer}/actions/resume": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Let a paused consumer go on */
+        post: operations["resumeConsumer"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/consumers/{consumer}/actions/reset": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Move a consumer to another position */
+        post: operations["resetConsumer"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/consumers/{consumer}/actions/unpin": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Take the pin from the client that holds it */
+        post: operations["unpinConsumer"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/consumers/{consumer}/status": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Why a consumer is stuck; its counts, ack latency and redrive */
+        get: operations["getConsumerStatus"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/consumers/{consumer}/pending": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List messages that wait for an acknowledgement
+         * @description `page[size]` at most 100.
+         */
+        get: operations["listPendingMessages"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/dead-letter-consumers": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List the consumers that have dead letters set up
+         * @description In order of streams and names. `page[size]` at most 100.
+         */
+        get: operations["listDeadLetterConsumers"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/users": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List users */
+        get: operations["listUsers"];
+        put?: never;
+        /** Create a user */
+        post: operations["createUser"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/users/{user}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read a user */
+        get: operations["getUser"];
+        put?: never;
+        post?: never;
+        /** Delete a user and revoke what was issued */
+        delete: operations["deleteUser"];
+        options?: never;
+        head?: never;
+        /** Change a user */
+        patch: operations["updateUser"];
+        trace?: never;
+    };
+    "/v1/users/{user}/actions/issue": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Issue a JWT to a user */
+        post: operations["issueCredential"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/users/{user}/actions/revoke": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Revoke everything issued to a user
+         * @description Live connections are closed within seconds. The user can be issued to again, with a new key.
+         */
+        post: operations["revokeUser"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/users/{user}/issuances": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Issuances of a user */
+        get: operations["listUserIssuances"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/issuances": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Issuances of an account */
+        get: operations["listAccountIssuances"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/credentials": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Create a user and issue to it in one step */
+        post: operations["createCredential"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/revocations": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List revocations in force */
+        get: operations["listRevocations"];
+        put?: never;
+        /** Revoke JWTs of a user key */
+        post: operations["createRevocation"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/revocations/{nkey}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get a revocation */
+        get: operations["getRevocation"];
+        put?: never;
+        post?: never;
+        /** Take a revocation back; refused while a JWT would be good again */
+        delete: operations["deleteRevocation"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/users/{user}/actions/rotate": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Issue a new JWT and revoke the earlier ones after an overlap */
+        post: operations["rotateCredential"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/issuances/{issuance}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get an issuance */
+        get: operations["getIssuance"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/issuances/{issuance}/actions/revoke": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Revoke the key of one issuance */
+        post: operations["revokeIssuance"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/consumers/{consumer}/actions/set-up-dead-letters": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Set up dead letters for a consumer
+         * @description Finds or makes the stream that stores them, then sets `dead_letter_subject` and `max_deliver`. Making or changing the stream needs `streams:write`. Safe to repeat. A dry run has the same answer and changes nothing.
+         */
+        post: operations["setUpDeadLetters"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/consumers/{consumer}/actions/redrive": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Redrive dead letters
+         * @description Goes on after the answer; the consumer's status shows the progress. A message leaves the dead-letter stream once it is handed over. A dry run has the count in `affected.messages`.
+         */
+        post: operations["redriveDeadLetters"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/consumers/{consumer}/actions/cancel-redrive": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Stop a redrive
+         * @description What was not handed over stays in the dead-letter stream. Without a running redrive nothing happens.
+         */
+        post: operations["cancelRedrive"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/dead-letters": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List an account's dead letters
+         * @description By dead-letter stream, and newest first within one. Looks in the streams that take a consumer's `dead_letter_subject`, and in those that `set-up-dead-letters` made, so the dead letters of a deleted consumer stay findable. With `stream` and `consumer` of an existing consumer it looks only at that one's subject. `page[size]` at most 100. A page can be short or empty and still have a next one.
+         */
+        get: operations["listDeadLetters"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/dead-letters/actions/discard": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Discard dead letters
+         * @description A dry run has the same answer and changes nothing.
+         */
+        post: operations["discardDeadLetters"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/signing-key-groups": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List signing-key groups */
+        get: operations["listSigningKeyGroups"];
+        put?: never;
+        /** Create a signing-key group */
+        post: operations["createSigningKeyGroup"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/signing-key-groups/{group}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read a signing-key group */
+        get: operations["getSigningKeyGroup"];
+        put?: never;
+        post?: never;
+        /** Delete a signing-key group without users */
+        delete: operations["deleteSigningKeyGroup"];
+        options?: never;
+        head?: never;
+        /**
+         * Change a signing-key group
+         * @description A changed template closes the connections of the group's users; clients reconnect with the new rights.
+         */
+        patch: operations["updateSigningKeyGroup"];
+        trace?: never;
+    };
+    "/v1/signing-key-groups/{group}/actions/rotate": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Make a new signing key */
+        post: operations["rotateSigningKey"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/kv": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List a KV buckets */
+        get: operations["listKvBuckets"];
+        put?: never;
+        /** Create a KV bucket */
+        post: operations["createKvBucket"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/kv/{bucket}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get a KV bucket */
+        get: operations["getKvBucket"];
+        put?: never;
+        post?: never;
+        /** Delete a KV bucket */
+        delete: operations["deleteKvBucket"];
+        options?: never;
+        head?: never;
+        /** Change a KV bucket */
+        patch: operations["updateKvBucket"];
+        trace?: never;
+    };
+    "/v1/accounts/{account}/kv/{bucket}/actions/restore": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Restore a deleted KV bucket */
+        post: operations["restoreKvBucket"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/kv/{bucket}/entries": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List keys */
+        get: operations["listKvKeys"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/kv/{bucket}/entries/{key}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get the value of a key */
+        get: operations["getKvEntry"];
+        /** Set the value of a key */
+        put: operations["putKvEntry"];
+        post?: never;
+        /** Delete a key; its history stays unless purged */
+        delete: operations["deleteKvEntry"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/kv/{bucket}/status": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** State and lag of a bucket's mirror and sources */
+        get: operations["getKvBucketStatus"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/messages": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Browse messages
+         * @description Reads one message at a time by sequence; makes no consumer and changes nothing, on work queues too. Without `start_seq` and `last`: from the first message. `page[size]` at most 100.
+         */
+        get: operations["listMessages"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/messages/{seq}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read one message whole
+         * @description The payload is never cut, whatever its size. Its bytes are the UTF-8 of `data`, or its base64 decoding.
+         */
+        get: operations["getMessage"];
+        put?: never;
+        post?: never;
+        /** Delete one message */
+        delete: operations["deleteMessage"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/objects": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List an object buckets */
+        get: operations["listObjectBuckets"];
+        put?: never;
+        /** Create an object bucket */
+        post: operations["createObjectBucket"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/objects/{bucket}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get an object bucket */
+        get: operations["getObjectBucket"];
+        put?: never;
+        post?: never;
+        /** Delete an object bucket */
+        delete: operations["deleteObjectBucket"];
+        options?: never;
+        head?: never;
+        /** Change an object bucket */
+        patch: operations["updateObjectBucket"];
+        trace?: never;
+    };
+    "/v1/accounts/{account}/objects/{bucket}/actions/restore": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Restore a deleted object bucket */
+        post: operations["restoreObjectBucket"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/objects/{bucket}/items": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List objects */
+        get: operations["listObjects"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/objects/{bucket}/items/{item}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get what is known of an object */
+        get: operations["getObject"];
+        put?: never;
+        post?: never;
+        /** Delete an object */
+        delete: operations["deleteObject"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Own organisations */
+        get: operations["listOrganizations"];
+        put?: never;
+        /**
+         * Start an organisation
+         * @description The caller becomes its owner. Its first project and account follow within seconds; `GET /v1/me` shows the progress. A person starts at most five by default.
+         */
+        post: operations["createOrganization"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read an organisation */
+        get: operations["getOrganization"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        /** Rename an organisation */
+        patch: operations["updateOrganization"];
+        trace?: never;
+    };
+    "/v1/orgs/{org}/audit-events": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Audit events, newest first */
+        get: operations["listAuditEvents"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/projects": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List projects */
+        get: operations["listProjects"];
+        put?: never;
+        /** Create a project */
+        post: operations["createProject"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/projects/{project}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read a project */
+        get: operations["getProject"];
+        put?: never;
+        post?: never;
+        /** Delete an empty project */
+        delete: operations["deleteProject"];
+        options?: never;
+        head?: never;
+        /** Rename a project */
+        patch: operations["updateProject"];
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/schedules": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List schedules
+         * @description Oldest first. `page[size]` at most 100. A page can be short and still have a next one.
+         */
+        get: operations["listSchedules"];
+        put?: never;
+        /**
+         * Schedule messages
+         * @description The stream needs `allow_msg_schedules`. A dry run does not check `pattern` and `time_zone`.
+         */
+        post: operations["createSchedule"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/schedules/{subject}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get a schedule */
+        get: operations["getSchedule"];
+        put?: never;
+        post?: never;
+        /** Cancel a schedule */
+        delete: operations["cancelSchedule"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/counters": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List counters
+         * @description In order of subjects. `page[size]` at most 100.
+         */
+        get: operations["listCounters"];
+        put?: never;
+        /**
+         * Add to a counter
+         * @description The stream needs `allow_msg_counter`. A counter starts at 0. If the broker's answer was lost, a repeat with the same `Idempotency-Key` within the stream's `duplicate_window` does not add again.
+         */
+        post: operations["addToCounter"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/counters/{subject}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get a counter */
+        get: operations["getCounter"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/auth/login": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Sign in through the identity provider */
+        get: operations["login"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/auth/logout": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Sign out here and at the identity provider */
+        post: operations["logout"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/me": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Who is signed in */
+        get: operations["getMe"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/openapi.json": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** This document */
+        get: operations["getOpenApi"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/me/actions/delete": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Delete the own person
+         * @description Memberships, roles and personal tokens end at once; 30 days later nothing is left. Signing up again within that time brings the person back without them. 409 last_owner or has_dependents while an organisation would be left without an owner, or with accounts and nobody.
+         */
+        post: operations["deleteMe"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/exports": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List an exports */
+        get: operations["listExports"];
+        put?: never;
+        /** Create an export */
+        post: operations["createExport"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/exports/{export}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get an export */
+        get: operations["getExport"];
+        put?: never;
+        post?: never;
+        /** Delete an export */
+        delete: operations["deleteExport"];
+        options?: never;
+        head?: never;
+        /** Change an export */
+        patch: operations["updateExport"];
+        trace?: never;
+    };
+    "/v1/exports/{export}/shares": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List shares of an export */
+        get: operations["listShares"];
+        put?: never;
+        /** Offer an export to an account */
+        post: operations["createShare"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/shares/{share}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get a share */
+        get: operations["getShare"];
+        put?: never;
+        post?: never;
+        /** Take a share back; its imports stop */
+        delete: operations["deleteShare"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/offers": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List what is offered to an account */
+        get: operations["listOffers"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/offers/{share}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get an offer */
+        get: operations["getOffer"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/offers/{share}/actions/accept": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Accept an offer */
+        post: operations["acceptOffer"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/offers/{share}/actions/decline": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Decline an offer; its imports stop */
+        post: operations["declineOffer"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/imports": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List an imports */
+        get: operations["listImports"];
+        put?: never;
+        /** Create an import */
+        post: operations["createImport"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/imports/{import}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get an import */
+        get: operations["getImport"];
+        put?: never;
+        post?: never;
+        /** Delete an import */
+        delete: operations["deleteImport"];
+        options?: never;
+        head?: never;
+        /** Change an import */
+        patch: operations["updateImport"];
+        trace?: never;
+    };
+    "/v1/accounts/{account}/stream-shares": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the shares of an account's streams */
+        get: operations["listStreamShares"];
+        put?: never;
+        /**
+         * Share a stream for mirroring
+         * @description Needs `messages:read` too. Takes two of the owner's `exports` and, once accepted, two of the target's `imports`; they are not listed with the others. The target can read this stream and nothing else.
+         */
+        post: operations["createStreamShare"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/stream-shares/{stream_share}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get a stream share */
+        get: operations["getStreamShare"];
+        put?: never;
+        post?: never;
+        /** Revoke a stream share; its mirrors stall and keep what they have */
+        delete: operations["deleteStreamShare"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/stream-offers": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the streams that other accounts share with this one */
+        get: operations["listStreamOffers"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/stream-offers/{stream_share}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Get a stream offer */
+        get: operations["getStreamOffer"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/stream-offers/{stream_share}/actions/accept": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Accept a stream offer, and make a mirror if asked */
+        post: operations["acceptStreamOffer"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/stream-offers/{stream_share}/actions/decline": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Decline a stream offer; its mirrors stall */
+        post: operations["declineStreamOffer"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/signup": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Start a sign-up */
+        post: operations["createSignup"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/signup/{signup}/verify": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Verify with the code
+         * @description A wrong code is 422 validation_failed with `params.tries_left`; after five wrong ones, or ten minutes, 409 state_conflict: ask for a new code.
+         */
+        post: operations["verifySignup"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/signup/verify-link": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Verify with the mail's link */
+        post: operations["verifySignupLink"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/signup/by-invitation": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Make a login and accept an invitation
+         * @description For an invited address that has no login; 409 `already_exists` if it has one. The person gets no organisation of their own.
+         */
+        post: operations["signUpByInvitation"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/signup/{signup}/resend": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Send a new code and link
+         * @description Every 60 s, five times a day; else 429.
+         */
+        post: operations["resendSignup"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/password-reset": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Ask for a new password by mail
+         * @description The answer is the same for every address. A mail goes out once a minute and five times a day at most.
+         */
+        post: operations["requestPasswordReset"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/password-reset/confirm": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Choose a new password
+         * @description The link works once, for an hour. All sessions of the person end.
+         */
+        post: operations["confirmPasswordReset"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/staff/tenants": {
         parameters: {
             query?: never;
@@ -2410,6 +2482,128 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/accounts/{account}/streams": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List streams */
+        get: operations["listStreams"];
+        put?: never;
+        /** Create a stream */
+        post: operations["createStream"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read a stream */
+        get: operations["getStream"];
+        put?: never;
+        post?: never;
+        /** Delete a stream with its messages and consumers */
+        delete: operations["deleteStream"];
+        options?: never;
+        head?: never;
+        /** Change a stream */
+        patch: operations["updateStream"];
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/actions/purge": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Purge messages */
+        post: operations["purgeStream"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/subjects": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Subjects with their message counts */
+        get: operations["listSubjects"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/deleted-streams": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List deleted streams and buckets that can be restored */
+        get: operations["listDeletedStreams"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/actions/restore": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Restore a deleted stream */
+        post: operations["restoreStream"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/cluster": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Nodes, zones and groups that carry the account's streams */
+        get: operations["getCluster"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/accounts/{account}/streams/{stream}/status": {
         parameters: {
             query?: never;
@@ -2427,15 +2621,76 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/v1/accounts/{account}/kv/{bucket}/status": {
+    "/v1/orgs/{org}/service-accounts": {
         parameters: {
             query?: never;
             header?: never;
             path?: never;
             cookie?: never;
         };
-        /** State and lag of a bucket's mirror and sources */
-        get: operations["getKvBucketStatus"];
+        /** List service accounts */
+        get: operations["listServiceAccounts"];
+        put?: never;
+        /**
+         * Create a service account
+         * @description It has no rights until it gets a role.
+         */
+        post: operations["createServiceAccount"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/service-accounts/{service_account}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read a service account */
+        get: operations["getServiceAccount"];
+        put?: never;
+        post?: never;
+        /** Delete a service account and revoke its tokens */
+        delete: operations["deleteServiceAccount"];
+        options?: never;
+        head?: never;
+        /** Change a service account */
+        patch: operations["updateServiceAccount"];
+        trace?: never;
+    };
+    "/v1/service-accounts/{service_account}/tokens": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List tokens of a service account */
+        get: operations["listServiceAccountTokens"];
+        put?: never;
+        /**
+         * Make a token
+         * @description The secret is in this answer only. At most 10 live tokens each. A caller cannot make a token that may more than the caller.
+         */
+        post: operations["createServiceAccountToken"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/tokens": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List all tokens of an organisation, personal ones too */
+        get: operations["listTokens"];
         put?: never;
         post?: never;
         delete?: never;
@@ -2444,127 +2699,29 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/v1/accounts/{account}/streams/{stream}/schedules": {
+    "/v1/tokens/{token}": {
         parameters: {
             query?: never;
             header?: never;
             path?: never;
             cookie?: never;
         };
-        /**
-         * List schedules
-         * @description Oldest first. `page[size]` at most 100. A page can be short and still have a next one.
-         */
-        get: operations["listSchedules"];
-        put?: never;
-        /**
-         * Schedule messages
-         * @description The stream needs `allow_msg_schedules`. A dry run does not check `pattern` and `time_zone`.
-         */
-        post: operations["createSchedule"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/streams/{stream}/schedules/{subject}": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Get a schedule */
-        get: operations["getSchedule"];
+        /** Read a token's metadata */
+        get: operations["getToken"];
         put?: never;
         post?: never;
-        /** Cancel a schedule */
-        delete: operations["cancelSchedule"];
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/streams/{stream}/counters": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
         /**
-         * List counters
-         * @description In order of subjects. `page[size]` at most 100.
+         * Revoke a token
+         * @description From the next call on it is refused. Repeating it is harmless.
          */
-        get: operations["listCounters"];
-        put?: never;
-        /**
-         * Add to a counter
-         * @description The stream needs `allow_msg_counter`. A counter starts at 0. If the broker's answer was lost, a repeat with the same `Idempotency-Key` within the stream's `duplicate_window` does not add again.
-         */
-        post: operations["addToCounter"];
-        delete?: never;
+        delete: operations["revokeToken"];
         options?: never;
         head?: never;
-        patch?: never;
+        /** Change, disable or enable a token */
+        patch: operations["updateToken"];
         trace?: never;
     };
-    "/v1/accounts/{account}/streams/{stream}/counters/{subject}": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Get a counter */
-        get: operations["getCounter"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/streams/{stream}/consumers/{consumer}/status": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Why a consumer is stuck; its counts, ack latency and redrive */
-        get: operations["getConsumerStatus"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/streams/{stream}/consumers/{consumer}/pending": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /**
-         * List messages that wait for an acknowledgement
-         * @description `page[size]` at most 100.
-         */
-        get: operations["listPendingMessages"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/streams/{stream}/consumers/{consumer}/actions/set-up-dead-letters": {
+    "/v1/tokens/{token}/actions/rotate": {
         parameters: {
             query?: never;
             header?: never;
@@ -2573,18 +2730,51 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /**
-         * Set up dead letters for a consumer
-         * @description Finds or makes the stream that stores them, then sets `dead_letter_subject` and `max_deliver`. Making or changing the stream needs `streams:write`. Safe to repeat. A dry run has the same answer and changes nothing.
-         */
-        post: operations["setUpDeadLetters"];
+        /** Give a token a new secret */
+        post: operations["rotateToken"];
         delete?: never;
         options?: never;
         head?: never;
         patch?: never;
         trace?: never;
     };
-    "/v1/accounts/{account}/streams/{stream}/consumers/{consumer}/actions/redrive": {
+    "/v1/me/tokens": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List own personal tokens */
+        get: operations["listPersonalTokens"];
+        put?: never;
+        /** Make a personal token */
+        post: operations["createPersonalToken"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/me/tokens/{token}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read an own token's metadata */
+        get: operations["getPersonalToken"];
+        put?: never;
+        post?: never;
+        /** Revoke an own token */
+        delete: operations["revokePersonalToken"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/me/tokens/{token}/actions/rotate": {
         parameters: {
             query?: never;
             header?: never;
@@ -2593,198 +2783,8 @@ export interface paths {
         };
         get?: never;
         put?: never;
-        /**
-         * Redrive dead letters
-         * @description Goes on after the answer; the consumer's status shows the progress. A message leaves the dead-letter stream once it is handed over. A dry run has the count in `affected.messages`.
-         */
-        post: operations["redriveDeadLetters"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/streams/{stream}/consumers/{consumer}/actions/cancel-redrive": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /**
-         * Stop a redrive
-         * @description What was not handed over stays in the dead-letter stream. Without a running redrive nothing happens.
-         */
-        post: operations["cancelRedrive"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/dead-letter-consumers": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /**
-         * List the consumers that have dead letters set up
-         * @description In order of streams and names. `page[size]` at most 100.
-         */
-        get: operations["listDeadLetterConsumers"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/dead-letters": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /**
-         * List an account's dead letters
-         * @description By dead-letter stream, and newest first within one. Looks in the streams that take a consumer's `dead_letter_subject`, and in those that `set-up-dead-letters` made, so the dead letters of a deleted consumer stay findable. With `stream` and `consumer` of an existing consumer it looks only at that one's subject. `page[size]` at most 100. A page can be short or empty and still have a next one.
-         */
-        get: operations["listDeadLetters"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/dead-letters/actions/discard": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /**
-         * Discard dead letters
-         * @description A dry run has the same answer and changes nothing.
-         */
-        post: operations["discardDeadLetters"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/stream-shares": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** List the shares of an account's streams */
-        get: operations["listStreamShares"];
-        put?: never;
-        /**
-         * Share a stream for mirroring
-         * @description Needs `messages:read` too. Takes two of the owner's `exports` and, once accepted, two of the target's `imports`; they are not listed with the others. The target can read this stream and nothing else.
-         */
-        post: operations["createStreamShare"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/stream-shares/{stream_share}": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Get a stream share */
-        get: operations["getStreamShare"];
-        put?: never;
-        post?: never;
-        /** Revoke a stream share; its mirrors stall and keep what they have */
-        delete: operations["deleteStreamShare"];
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/stream-offers": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** List the streams that other accounts share with this one */
-        get: operations["listStreamOffers"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/stream-offers/{stream_share}": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        /** Get a stream offer */
-        get: operations["getStreamOffer"];
-        put?: never;
-        post?: never;
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/stream-offers/{stream_share}/actions/accept": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /** Accept a stream offer, and make a mirror if asked */
-        post: operations["acceptStreamOffer"];
-        delete?: never;
-        options?: never;
-        head?: never;
-        patch?: never;
-        trace?: never;
-    };
-    "/v1/accounts/{account}/stream-offers/{stream_share}/actions/decline": {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        get?: never;
-        put?: never;
-        /** Decline a stream offer; its mirrors stall */
-        post: operations["declineStreamOffer"];
+        /** Give an own token a new secret */
+        post: operations["rotatePersonalToken"];
         delete?: never;
         options?: never;
         head?: never;
@@ -2855,287 +2855,15 @@ export interface components {
             size: number;
         };
         /**
-         * @description The password comes with the confirmation, from whoever has the mail.
-         * @example {
-         *       "email": "ines@meridian-freight.example",
-         *       "organization_name": "Meridian Freight"
-         *     }
-         */
-        SignupRequest: {
-            /** Format: email */
-            email: string;
-            /** @description Default: the part before the @. */
-            organization_name?: string | null;
-        };
-        /** @description Same answer whether the address is known or not. */
-        Signup: {
-            /** @example sup_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            signup_id: string;
-            /** Format: email */
-            email: string;
-            /**
-             * Format: date-time
-             * @description Earliest time of the next resend.
-             */
-            resend_after: string;
-            /**
-             * Format: date-time
-             * @description End of the link; the code ends 10 minutes after it was sent.
-             */
-            expires_at: string;
-        };
-        /**
-         * @example {
-         *       "code": "419072"
-         *     }
-         */
-        SignupVerifyRequest: {
-            /** @description Six digits; spaces are ignored. */
-            code: string;
-            /**
-             * Format: password
-             * @description The password to sign in with. At least 12 characters.
-             */
-            password: string;
-            /** @description Also open a session: the answer sets its cookie, and `login_url` does not ask for the password again. */
-            sign_in?: boolean;
-        };
-        SignupVerifyLinkRequest: {
-            /** @description The token of the mail's link. */
-            token: string;
-            /**
-             * Format: password
-             * @description The password to sign in with. At least 12 characters.
-             */
-            password: string;
-            /** @description Also open a session: the answer sets its cookie, and `login_url` does not ask for the password again. */
-            sign_in?: boolean;
-        };
-        SignupByInvitationRequest: {
-            /** @description The token of the invitation's link. */
-            token: string;
-            /**
-             * Format: password
-             * @description The password to sign in with. At least 12 characters.
-             */
-            password: string;
-            /** @description Also open a session: the answer sets its cookie, and `login_url` does not ask for the password again. */
-            sign_in?: boolean;
-        };
-        SignupVerified: {
-            /**
-             * @description Path of this origin where to send the browser.
-             * @example /auth/login?redirect=/&login_hint=ines%40meridian-freight.example
-             */
-            login_url: string;
-        };
-        MeUser: {
-            /**
-             * @description The person.
-             * @example usrp_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
-             */
-            id: string;
-            /** Format: email */
-            email: string;
-            name: string;
-        };
-        Membership: {
-            /** @example org_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            id: string;
-            name: string;
-            /** @description Strongest role in the whole organisation; null when there are roles in projects only. */
-            role: components["schemas"]["Role"] | null;
-        };
-        BootstrapStep: {
-            /** @enum {string} */
-            name: "organization" | "project" | "account" | "signing_key_group" | "broker_sync";
-            /** @enum {string} */
-            state: "pending" | "running" | "succeeded" | "failed";
-            /** @description Code of the last failure. */
-            error: string | null;
-        };
-        /** @description What the first sign-in sets up. `failed` is retried by itself; the ids appear as their steps succeed. */
-        Bootstrap: {
-            /** @enum {string} */
-            state: "running" | "ready" | "failed";
-            steps: components["schemas"]["BootstrapStep"][];
-            /** @example org_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            organization_id: string | null;
-            /** @example proj_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            project_id: string | null;
-            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            account_id: string | null;
-            /** @example skg_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            signing_key_group_id: string | null;
-        };
-        MeOnboarding: {
-            bootstrap: components["schemas"]["Bootstrap"];
-        };
-        Me: {
-            user: components["schemas"]["MeUser"];
-            organizations: components["schemas"]["Membership"][];
-            /** @description To be sent back as X-CSRF-Token on each call that changes something. */
-            csrf_token: string;
-            onboarding: components["schemas"]["MeOnboarding"];
-            /** @description Whether the session may use `/v1/staff`. */
-            staff: boolean;
-        };
-        LogoutResult: {
-            /**
-             * @description Where to send the browser now.
-             * @example /
-             */
-            redirect: string;
-        };
-        Organization: {
-            /** @example org_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            id: string;
-            name: string;
-            /** @enum {string} */
-            state: "active" | "suspended" | "closed";
-            /** @description Strongest role in the whole organisation; null when there are roles in projects only. */
-            role: components["schemas"]["Role"] | null;
-            /** Format: date-time */
-            created_at: string;
-            /** Format: date-time */
-            updated_at: string;
-            etag: components["schemas"]["ETag"];
-        };
-        /**
          * @description Same as the ETag header; send it as If-Match.
          * @example "v1"
          */
         ETag: string;
-        OrganizationPatch: {
-            name?: string;
-        };
-        OrganizationCreate: {
-            name: string;
-        };
-        Project: {
-            /** @example proj_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            id: string;
-            /** @example org_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            organization_id: string;
-            name: components["schemas"]["Slug"];
-            description: string;
-            /**
-             * @description In a production project accounts, streams and buckets are protected from deletion unless said otherwise.
-             * @enum {string}
-             */
-            environment: "development" | "production";
-            /** @description While true a deletion is refused with 409 deletion_protected. */
-            deletion_protection: boolean;
-            /** Format: date-time */
-            created_at: string;
-            /** Format: date-time */
-            updated_at: string;
-            /** Format: int64 */
-            account_count: number;
-            /** @description Replicas of a new stream or bucket in its accounts when the creator names no number, over this API or from a client: 3 in a production project where the service has three zones, otherwise 1, and never less than `min_replicas`. */
-            default_replicas: number;
-            etag: components["schemas"]["ETag"];
-            /** @description Fewest replicas of a new stream or bucket in its accounts. The broker raises a lower number from a NATS client. One replica stays possible with an explicit `num_replicas: 1` in this API, or with stream metadata `penstock.single_replica: "true"`. Existing streams keep their replicas. At most as many as the service has zones. */
-            min_replicas: number;
-            /** @description Most replicas that the service places, one in each of its zones. */
-            max_replicas: number;
-        };
         /**
          * @description Unique in its parent.
          * @example orders
          */
         Slug: string;
-        ProjectCreate: {
-            name: components["schemas"]["Slug"];
-            description?: string;
-            /**
-             * @description In a production project accounts, streams and buckets are protected from deletion unless said otherwise.
-             * @enum {string}
-             */
-            environment?: "development" | "production";
-            /** @description While true a deletion is refused with 409 deletion_protected. */
-            deletion_protection?: boolean;
-            /** @description Fewest replicas of a new stream or bucket in its accounts. The broker raises a lower number from a NATS client. One replica stays possible with an explicit `num_replicas: 1` in this API, or with stream metadata `penstock.single_replica: "true"`. Existing streams keep their replicas. At most as many as the service has zones. 1 when left out. */
-            min_replicas?: number;
-        };
-        ProjectPatch: {
-            name?: components["schemas"]["Slug"];
-            description?: string;
-            /**
-             * @description In a production project accounts, streams and buckets are protected from deletion unless said otherwise.
-             * @enum {string}
-             */
-            environment?: "development" | "production";
-            /** @description While true a deletion is refused with 409 deletion_protected. */
-            deletion_protection?: boolean;
-            /** @description Fewest replicas of a new stream or bucket in its accounts. The broker raises a lower number from a NATS client. One replica stays possible with an explicit `num_replicas: 1` in this API, or with stream metadata `penstock.single_replica: "true"`. Existing streams keep their replicas. At most as many as the service has zones. */
-            min_replicas?: number;
-        };
-        ProjectPage: {
-            data: components["schemas"]["Project"][];
-            page: components["schemas"]["Page"];
-        };
-        OrganizationPage: {
-            data: components["schemas"]["Organization"][];
-            page: components["schemas"]["Page"];
-        };
-        /** @description -1 is unlimited. */
-        JetStreamLimits: {
-            /**
-             * Format: int64
-             * @description Bytes.
-             */
-            memory_bytes: number;
-            /**
-             * Format: int64
-             * @description Bytes.
-             */
-            storage_bytes: number;
-            /** Format: int64 */
-            streams: number;
-            /** Format: int64 */
-            consumers: number;
-            /** Format: int64 */
-            max_ack_pending: number;
-            /**
-             * Format: int64
-             * @description Bytes.
-             */
-            memory_max_stream_bytes: number;
-            /**
-             * Format: int64
-             * @description Bytes.
-             */
-            storage_max_stream_bytes: number;
-            max_bytes_required: boolean;
-        };
-        /** @description -1 is unlimited. JetStream has either one limit for all streams (`jetstream`) or one for each number of replicas (`tiers`). */
-        AccountLimits: {
-            /** Format: int64 */
-            connections: number;
-            /** Format: int64 */
-            leaf_nodes: number;
-            /** Format: int64 */
-            subscriptions: number;
-            /**
-             * Format: int64
-             * @description Bytes.
-             */
-            payload_bytes: number;
-            /** Format: int64 */
-            imports: number;
-            /** Format: int64 */
-            exports: number;
-            /** @description Whether exports may have wildcards. */
-            wildcard_exports: boolean;
-            /** @description Whether JWTs may be used without a key. */
-            bearer_tokens_allowed: boolean;
-            jetstream: components["schemas"]["JetStreamLimits"] | null;
-            /** @description Limits by replicas, keys R1, R3 and R5; then `jetstream` is null. */
-            tiers: {
-                [key: string]: components["schemas"]["JetStreamLimits"];
-            } | null;
-        };
         Sync: {
             /** Format: int64 */
             desired_generation: number;
@@ -3146,113 +2874,6 @@ export interface components {
             last_error: string | null;
             /** Format: date-time */
             since: string;
-        };
-        AccountUsage: {
-            /**
-             * Format: int64
-             * @description What counts against the limit of streams: each bucket is kept in a stream of its own.
-             */
-            streams: number;
-            /** Format: int64 */
-            consumers: number;
-            /**
-             * Format: int64
-             * @description Bytes.
-             */
-            storage_bytes: number;
-            /**
-             * Format: int64
-             * @description Bytes.
-             */
-            memory_bytes: number;
-            /**
-             * Format: int64
-             * @description Null where the broker does not tell.
-             */
-            connections: number | null;
-            /**
-             * Format: int64
-             * @description How many of `streams` are key-value buckets.
-             */
-            kv_buckets?: number;
-            /**
-             * Format: int64
-             * @description How many of `streams` are object buckets.
-             */
-            object_buckets?: number;
-        };
-        /** @description `usage` is null in lists and when the broker cannot be asked. */
-        Account: {
-            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            id: string;
-            /** @example org_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            organization_id: string;
-            /** @example proj_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            project_id: string;
-            name: components["schemas"]["Slug"];
-            /** @description The account's nkey (A…); null until account-service has made it. */
-            public_key: string | null;
-            /**
-             * @description `deleted` can be restored until purge_at; `deleting` cannot.
-             * @enum {string}
-             */
-            state: "active" | "suspended" | "deleted" | "deleting";
-            limits: components["schemas"]["AccountLimits"];
-            /** @description The account's own rates; -1 follows the plan. */
-            rate_limits: components["schemas"]["RateLimits"];
-            /** @description What the broker is given: the lowest of the account's rates, the plan's and a spent budget's throttle. It changes with these, without a new ETag. */
-            effective_rate_limits: components["schemas"]["RateLimits"];
-            /** @description While true a deletion is refused with 409 deletion_protected. */
-            deletion_protection: boolean;
-            default_permissions: components["schemas"]["PermissionSet"] | null;
-            mappings: components["schemas"]["SubjectMapping"][];
-            /** Format: date-time */
-            deleted_at: string | null;
-            /**
-             * Format: date-time
-             * @description From then on a deleted account is gone for good.
-             */
-            purge_at: string | null;
-            usage: components["schemas"]["AccountUsage"] | null;
-            sync: components["schemas"]["Sync"];
-            /** Format: date-time */
-            created_at: string;
-            /** Format: date-time */
-            updated_at: string;
-            etag: components["schemas"]["ETag"];
-        };
-        AccountCreate: {
-            name: components["schemas"]["Slug"];
-            limits?: components["schemas"]["AccountLimitsPatch"];
-            /** @description Rates below the plan's; null follows the plan. Above the plan's: 409 plan_limit_exceeded. */
-            rate_limits?: components["schemas"]["RateLimitsPatch"] | null;
-            /** @description While true a deletion is refused with 409 deletion_protected. */
-            deletion_protection?: boolean;
-            default_permissions?: components["schemas"]["PermissionSet"] | null;
-            mappings?: components["schemas"]["SubjectMapping"][] | null;
-        };
-        /** @description Merge patch. `default_permissions` and `mappings` are replaced as a whole. Default permissions hold for the users of every signing-key group whose template has no `publish` or `subscribe` subjects and no `responses`; a dry run counts them in `affected.users`. */
-        AccountPatch: {
-            name?: components["schemas"]["Slug"];
-            limits?: components["schemas"]["AccountLimitsPatch"];
-            /** @description Rates below the plan's; null follows the plan. Above the plan's: 409 plan_limit_exceeded. */
-            rate_limits?: components["schemas"]["RateLimitsPatch"] | null;
-            /** @description While true a deletion is refused with 409 deletion_protected. */
-            deletion_protection?: boolean;
-            default_permissions?: components["schemas"]["PermissionSet"] | null;
-            mappings?: components["schemas"]["SubjectMapping"][] | null;
-        };
-        AccountPage: {
-            data: components["schemas"]["Account"][];
-            page: components["schemas"]["Page"];
-        };
-        ConnectInfo: {
-            client_urls: string[];
-            websocket_urls: string[];
-            tls_required: boolean;
-            account_public_key: string | null;
-            /** @description Of the node that answered last; null when none has. */
-            server_version: string | null;
         };
         SubjectPermission: {
             allow?: string[];
@@ -3271,259 +2892,6 @@ export interface components {
              */
             ttl: string;
         };
-        /** @description What users of the group may do. Subject lists left empty allow everything in the account; `$SYS` requests are refused but for the information of the client itself and the connections of its account. */
-        ScopeTemplate: {
-            publish?: components["schemas"]["SubjectPermission"];
-            subscribe?: components["schemas"]["SubjectPermission"];
-            responses?: components["schemas"]["ResponsePermission"] | null;
-            /**
-             * Format: int64
-             * @description -1 is unlimited.
-             */
-            subscriptions?: number;
-            /**
-             * Format: int64
-             * @description -1 is the account's limit.
-             */
-            payload_bytes?: number;
-            /**
-             * Format: int64
-             * @description -1 is unlimited.
-             */
-            data_bytes?: number;
-            /** @description Empty: all. */
-            connection_types?: ("STANDARD" | "WEBSOCKET" | "LEAFNODE" | "MQTT" | "IN_PROCESS")[];
-            /** @description Empty: from anywhere. */
-            source_cidrs?: string[];
-            bearer?: boolean;
-        };
-        SigningKeyGroup: {
-            /** @example skg_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            id: string;
-            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            account_id: string;
-            name: components["schemas"]["Slug"];
-            description: string;
-            template: components["schemas"]["ScopeTemplate"];
-            /** @description Current signing key (A…). */
-            public_key: string | null;
-            /** Format: int64 */
-            version: number | null;
-            /** Format: int64 */
-            user_count: number;
-            sync: components["schemas"]["Sync"];
-            /** Format: date-time */
-            created_at: string;
-            /** Format: date-time */
-            updated_at: string;
-            etag: components["schemas"]["ETag"];
-        };
-        /**
-         * @example {
-         *       "name": "workers",
-         *       "description": "Order workers",
-         *       "template": {
-         *         "publish": {
-         *           "allow": [
-         *             "orders.done.>"
-         *           ],
-         *           "deny": []
-         *         },
-         *         "subscribe": {
-         *           "allow": [
-         *             "orders.>",
-         *             "_INBOX.>"
-         *           ],
-         *           "deny": []
-         *         }
-         *       }
-         *     }
-         */
-        SigningKeyGroupCreate: {
-            name: components["schemas"]["Slug"];
-            description?: string;
-            template?: components["schemas"]["ScopeTemplate"];
-        };
-        SigningKeyGroupPatch: {
-            name?: components["schemas"]["Slug"];
-            description?: string;
-            template?: components["schemas"]["ScopeTemplate"];
-        };
-        SigningKeyGroupPage: {
-            data: components["schemas"]["SigningKeyGroup"][];
-            page: components["schemas"]["Page"];
-        };
-        User: {
-            /** @example usr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            id: string;
-            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            account_id: string;
-            /** @example skg_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            signing_key_group_id: string;
-            signing_key_group_name: string;
-            name: components["schemas"]["UserName"];
-            /** @description No JWT is good or issued while true; those issued before are good again afterwards. */
-            disabled: boolean;
-            /**
-             * Format: duration-go
-             * @description Life of a JWT when an issue does not say; null is 2160h. A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            jwt_ttl: string | null;
-            /** @description Such as `team:red`, for `{{tag(team)}}` in the group's template. They go into the next JWT. */
-            tags: string[];
-            /** @description The user's own rates, which hold beside the account's. They go into the next JWT. */
-            rate_limits: components["schemas"]["RateLimits"];
-            /** @enum {string} */
-            state: "active" | "disabled" | "revoked";
-            /** Format: int64 */
-            issuance_count: number;
-            /** Format: date-time */
-            last_issued_at: string | null;
-            /**
-             * Format: date-time
-             * @description Latest end of what was issued.
-             */
-            expires_at: string | null;
-            /** Format: date-time */
-            last_connected_at: string | null;
-            /** Format: date-time */
-            created_at: string;
-            /** Format: date-time */
-            updated_at: string;
-            etag: components["schemas"]["ETag"];
-        };
-        /**
-         * @description Unique in its account.
-         * @example first-app
-         */
-        UserName: string;
-        UserCreate: {
-            name: components["schemas"]["UserName"];
-            disabled?: boolean;
-            /**
-             * Format: duration-go
-             * @description A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            jwt_ttl?: string | null;
-            /** @description Such as `team:red`, for `{{tag(team)}}` in the group's template. They go into the next JWT. */
-            tags?: string[];
-            /** @description The user's own rates, which hold beside the account's. They go into the next JWT. */
-            rate_limits?: components["schemas"]["RateLimitsPatch"] | null;
-            /**
-             * @description Default: the account's group `default`.
-             * @example skg_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
-             */
-            signing_key_group_id?: string | null;
-        };
-        UserPage: {
-            data: components["schemas"]["User"][];
-            page: components["schemas"]["Page"];
-        };
-        Issuance: {
-            /** @example iss_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            id: string;
-            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            account_id: string;
-            /** @example usr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            user_id: string;
-            user_name: string;
-            /** @example skg_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            signing_key_group_id: string;
-            /** @description U… */
-            user_public_key: string | null;
-            jti: string | null;
-            /** @enum {string} */
-            state: "pending" | "active" | "expired" | "revoked" | "failed";
-            /** @enum {string} */
-            channel: "console" | "api";
-            /** @description Person who asked. */
-            issued_by: string;
-            /** Format: date-time */
-            issued_at: string;
-            /** Format: date-time */
-            expires_at: string | null;
-            /** Format: date-time */
-            revoked_at: string | null;
-            /**
-             * Format: date-time
-             * @description When a rotation revokes it.
-             */
-            revoke_at: string | null;
-            issue_key: string | null;
-            /** Format: date-time */
-            first_connected_at: string | null;
-            /** Format: date-time */
-            last_connected_at: string | null;
-        };
-        IssuancePage: {
-            data: components["schemas"]["Issuance"][];
-            page: components["schemas"]["Page"];
-        };
-        IssueRequest: {
-            /** @description Public user nkey (U…) whose seed stays with you. Left out: a key is made and its seed is in `creds`, once. */
-            public_key?: string | null;
-            /**
-             * Format: duration-go
-             * @description Default 2160h (90 d), 1m to 8760h. A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            ttl?: string | null;
-            /** @description At most one JWT is issued for a user and this key, ever; later calls get its metadata with `code` secret_already_delivered. */
-            issue_key?: string;
-        };
-        /**
-         * @example {
-         *       "name": "first-app"
-         *     }
-         */
-        CredentialCreate: {
-            name: components["schemas"]["UserName"];
-            /**
-             * @description Default: the account's group `default`.
-             * @example skg_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
-             */
-            signing_key_group_id?: string | null;
-            /** @description The user's own rates, which hold beside the account's. */
-            rate_limits?: components["schemas"]["RateLimitsPatch"] | null;
-            /** @description Public user nkey (U…) whose seed stays with you. Left out: a key is made and its seed is in `creds`, once. */
-            public_key?: string | null;
-            /**
-             * Format: duration-go
-             * @description Default 2160h (90 d), 1m to 8760h. A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            ttl?: string | null;
-        };
-        IssueResult: {
-            issuance: components["schemas"]["Issuance"];
-            /** @description The user's JWT. Null in a replay. */
-            jwt: string | null;
-            /** @description Whole text of a .creds file with the seed; only in this answer. Null when the key is yours, and in a replay. */
-            creds: string | null;
-            /**
-             * @description `secret_already_delivered` in a replay.
-             * @enum {string|null}
-             */
-            code: "secret_already_delivered" | null;
-        };
-        CredentialResult: {
-            user: components["schemas"]["User"];
-            issuance: components["schemas"]["Issuance"];
-            jwt: string | null;
-            /** @description Whole text of a .creds file with the seed; only in this answer. */
-            creds: string | null;
-            /** @enum {string|null} */
-            code: "secret_already_delivered" | null;
-        };
-        RevokeRequest: {
-            reason?: string | null;
-        };
-        Placement: {
-            cluster?: string;
-            tags?: string[];
-        };
         SubjectTransform: {
             src: string;
             dest: string;
@@ -3536,261 +2904,6 @@ export interface components {
         ExternalStream: {
             api: string;
             deliver?: string;
-        };
-        StreamSource: {
-            name: string;
-            /** Format: uint64 */
-            opt_start_seq?: string;
-            /** Format: date-time */
-            opt_start_time?: string;
-            filter_subject?: string;
-            subject_transforms?: components["schemas"]["SubjectTransform"][];
-            external?: components["schemas"]["ExternalStream"];
-            consumer?: components["schemas"]["SourceConsumer"];
-        };
-        ConsumerLimits: {
-            /**
-             * Format: duration-go
-             * @description A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            inactive_threshold?: string;
-            /** Format: int64 */
-            max_ack_pending?: number;
-        };
-        /** @description 1 to 255 bytes of UTF-8 without white space and without . * > / \. Percent-encoded in a path; cannot be changed later. */
-        StreamName: string;
-        /**
-         * @description Fields and names of the broker's stream configuration; durations are strings, sizes bytes. What is left out takes the broker's default.
-         * @example {
-         *       "name": "ORDERS",
-         *       "subjects": [
-         *         "orders.>"
-         *       ],
-         *       "retention": "limits",
-         *       "storage": "file",
-         *       "num_replicas": 1,
-         *       "max_age": "720h",
-         *       "max_bytes": 5000000000,
-         *       "discard": "old",
-         *       "duplicate_window": "2m"
-         *     }
-         */
-        StreamCreate: {
-            name: components["schemas"]["StreamName"];
-            description?: string;
-            /** @description Default: the stream's name. */
-            subjects?: string[];
-            /** @enum {string} */
-            retention?: "limits" | "interest" | "workqueue";
-            /** @enum {string} */
-            storage?: "file" | "memory";
-            /**
-             * Format: int64
-             * @description 1, 3 or 5; without it the project's `default_replicas`. An explicit 1 holds whatever the project's `min_replicas` is; any other number below that is refused.
-             */
-            num_replicas?: number;
-            /**
-             * Format: int64
-             * @description -1 is unlimited.
-             */
-            max_consumers?: number;
-            /**
-             * Format: int64
-             * @description -1 is unlimited.
-             */
-            max_msgs?: number;
-            /**
-             * Format: int64
-             * @description -1 is unlimited.
-             */
-            max_msgs_per_subject?: number;
-            /**
-             * Format: int64
-             * @description Bytes, -1 is unlimited.
-             */
-            max_bytes?: number;
-            /**
-             * Format: duration-go
-             * @description "0s" is unlimited. A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            max_age?: string;
-            /**
-             * Format: int64
-             * @description Bytes, -1 is the account's limit.
-             */
-            max_msg_size?: number;
-            /** @enum {string} */
-            discard?: "old" | "new";
-            discard_new_per_subject?: boolean;
-            /**
-             * Format: duration-go
-             * @description Default 2m, at most max_age. A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            duplicate_window?: string;
-            /** @enum {string} */
-            compression?: "none" | "s2";
-            no_ack?: boolean;
-            /** @description Cannot be undone. */
-            sealed?: boolean;
-            /** @description Cannot be undone. */
-            deny_delete?: boolean;
-            /** @description Cannot be undone. */
-            deny_purge?: boolean;
-            allow_rollup_hdrs?: boolean;
-            allow_direct?: boolean;
-            mirror_direct?: boolean;
-            allow_msg_ttl?: boolean;
-            /**
-             * Format: duration-go
-             * @description A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            subject_delete_marker_ttl?: string;
-            allow_atomic?: boolean;
-            allow_batched?: boolean;
-            allow_msg_counter?: boolean;
-            allow_msg_schedules?: boolean;
-            /** @enum {string} */
-            persist_mode?: "default" | "async";
-            /**
-             * Format: uint64
-             * @description Sequence of the first message; fixed.
-             */
-            first_seq?: string;
-            placement?: components["schemas"]["Placement"];
-            mirror?: components["schemas"]["StreamSource"];
-            sources?: components["schemas"]["StreamSource"][];
-            subject_transform?: components["schemas"]["SubjectTransform"];
-            republish?: components["schemas"]["Republish"];
-            consumer_limits?: components["schemas"]["ConsumerLimits"];
-            metadata?: {
-                [key: string]: string;
-            };
-            /** @description While true a deletion is refused, here with 409 deletion_protected and for NATS clients with a JetStream error. */
-            deletion_protection?: boolean;
-        };
-        /** @description Merge patch: null takes a field back to the value that a new stream gets without it. */
-        StreamPatch: {
-            description?: string | null;
-            /** @description Default: the stream's name. */
-            subjects?: string[] | null;
-            /** @enum {string|null} */
-            retention?: "limits" | "interest" | "workqueue" | null;
-            /** @enum {string|null} */
-            storage?: "file" | "memory" | null;
-            /**
-             * Format: int64
-             * @description 1, 3 or 5; without it the project's `default_replicas`. An explicit 1 holds whatever the project's `min_replicas` is; any other number below that is refused.
-             */
-            num_replicas?: number | null;
-            /**
-             * Format: int64
-             * @description -1 is unlimited.
-             */
-            max_consumers?: number | null;
-            /**
-             * Format: int64
-             * @description -1 is unlimited.
-             */
-            max_msgs?: number | null;
-            /**
-             * Format: int64
-             * @description -1 is unlimited.
-             */
-            max_msgs_per_subject?: number | null;
-            /**
-             * Format: int64
-             * @description Bytes, -1 is unlimited.
-             */
-            max_bytes?: number | null;
-            /**
-             * Format: duration-go
-             * @description "0s" is unlimited. A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            max_age?: string | null;
-            /**
-             * Format: int64
-             * @description Bytes, -1 is the account's limit.
-             */
-            max_msg_size?: number | null;
-            /** @enum {string|null} */
-            discard?: "old" | "new" | null;
-            discard_new_per_subject?: boolean | null;
-            /**
-             * Format: duration-go
-             * @description Default 2m, at most max_age. A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            duplicate_window?: string | null;
-            /** @enum {string|null} */
-            compression?: "none" | "s2" | null;
-            no_ack?: boolean | null;
-            /** @description Cannot be undone. */
-            sealed?: boolean | null;
-            /** @description Cannot be undone. */
-            deny_delete?: boolean | null;
-            /** @description Cannot be undone. */
-            deny_purge?: boolean | null;
-            allow_rollup_hdrs?: boolean | null;
-            allow_direct?: boolean | null;
-            mirror_direct?: boolean | null;
-            allow_msg_ttl?: boolean | null;
-            /**
-             * Format: duration-go
-             * @description A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            subject_delete_marker_ttl?: string | null;
-            allow_atomic?: boolean | null;
-            allow_batched?: boolean | null;
-            allow_msg_counter?: boolean | null;
-            allow_msg_schedules?: boolean | null;
-            /** @enum {string|null} */
-            persist_mode?: "default" | "async" | null;
-            /**
-             * Format: uint64
-             * @description Sequence of the first message; fixed.
-             */
-            first_seq?: string | null;
-            placement?: components["schemas"]["Placement"] | null;
-            /** @description Null promotes a mirror: it stops copying, keeps its messages and takes publishes on `subjects` (default: its name). A mirror cannot be added or changed. */
-            mirror?: components["schemas"]["StreamSource"] | null;
-            sources?: components["schemas"]["StreamSource"][] | null;
-            subject_transform?: components["schemas"]["SubjectTransform"] | null;
-            republish?: components["schemas"]["Republish"] | null;
-            consumer_limits?: components["schemas"]["ConsumerLimits"] | null;
-            metadata?: {
-                [key: string]: string | null;
-            } | null;
-            /** @description While true a deletion is refused, here with 409 deletion_protected and for NATS clients with a JetStream error. */
-            deletion_protection?: boolean;
-        };
-        StreamState: {
-            /** Format: uint64 */
-            messages: string;
-            /**
-             * Format: int64
-             * @description Bytes.
-             */
-            bytes: number;
-            /** Format: uint64 */
-            first_seq: string;
-            /** Format: uint64 */
-            last_seq: string;
-            /** Format: date-time */
-            first_time: string | null;
-            /** Format: date-time */
-            last_time: string | null;
-            /** Format: int64 */
-            num_subjects: number;
-            /** Format: int64 */
-            num_deleted: number;
-            /** Format: int64 */
-            consumer_count: number;
         };
         PeerInfo: {
             name: string;
@@ -3805,429 +2918,12 @@ export interface components {
             /** Format: uint64 */
             lag?: string | null;
         };
-        ClusterInfo: {
-            name: string | null;
-            leader: string | null;
-            raft_group: string | null;
-            replicas: components["schemas"]["PeerInfo"][];
-            /** @description Only while the stream is copied to other replicas: how many serve it until then. `leader` and `replicas` are those; `num_replicas` is what it will have. */
-            scaling_from?: number;
-        };
-        /** @description Fields of a newer broker that this document does not know are passed on under their own names. */
-        Stream: {
-            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            account_id: string;
-            name: components["schemas"]["StreamName"];
-            description?: string;
-            /** @description Default: the stream's name. */
-            subjects: string[];
-            /** @enum {string} */
-            retention: "limits" | "interest" | "workqueue";
-            /** @enum {string} */
-            storage: "file" | "memory";
-            /**
-             * Format: int64
-             * @description 1, 3 or 5.
-             */
-            num_replicas: number;
-            /**
-             * Format: int64
-             * @description -1 is unlimited.
-             */
-            max_consumers: number;
-            /**
-             * Format: int64
-             * @description -1 is unlimited.
-             */
-            max_msgs: number;
-            /**
-             * Format: int64
-             * @description -1 is unlimited.
-             */
-            max_msgs_per_subject: number;
-            /**
-             * Format: int64
-             * @description Bytes, -1 is unlimited.
-             */
-            max_bytes: number;
-            /**
-             * Format: duration-go
-             * @description "0s" is unlimited. A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            max_age: string;
-            /**
-             * Format: int64
-             * @description Bytes, -1 is the account's limit.
-             */
-            max_msg_size: number;
-            /** @enum {string} */
-            discard: "old" | "new";
-            discard_new_per_subject?: boolean;
-            /**
-             * Format: duration-go
-             * @description Default 2m, at most max_age. A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            duplicate_window: string;
-            /** @enum {string} */
-            compression?: "none" | "s2";
-            no_ack?: boolean;
-            /** @description Cannot be undone. */
-            sealed?: boolean;
-            /** @description Cannot be undone. */
-            deny_delete?: boolean;
-            /** @description Cannot be undone. */
-            deny_purge?: boolean;
-            allow_rollup_hdrs?: boolean;
-            allow_direct?: boolean;
-            mirror_direct?: boolean;
-            allow_msg_ttl?: boolean;
-            /**
-             * Format: duration-go
-             * @description A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            subject_delete_marker_ttl?: string;
-            allow_atomic?: boolean;
-            allow_batched?: boolean;
-            allow_msg_counter?: boolean;
-            allow_msg_schedules?: boolean;
-            /** @enum {string} */
-            persist_mode?: "default" | "async";
-            /**
-             * Format: uint64
-             * @description Sequence of the first message; fixed.
-             */
-            first_seq?: string;
-            placement?: components["schemas"]["Placement"];
-            mirror?: components["schemas"]["StreamSource"];
-            sources?: components["schemas"]["StreamSource"][];
-            subject_transform?: components["schemas"]["SubjectTransform"];
-            republish?: components["schemas"]["Republish"];
-            consumer_limits?: components["schemas"]["ConsumerLimits"];
-            metadata?: {
-                [key: string]: string;
-            };
-            state: components["schemas"]["StreamState"];
-            /** Format: date-time */
-            created_at: string;
-            cluster: components["schemas"]["ClusterInfo"] | null;
-            etag: components["schemas"]["ETag"];
-            /** @description While true a deletion is refused with 409 deletion_protected. */
-            deletion_protection: boolean;
-            /** @description Only with `include_status=true`. */
-            status?: components["schemas"]["StreamStatus"] | null;
-        } & {
-            [key: string]: unknown;
-        };
-        StreamPage: {
-            data: components["schemas"]["Stream"][];
-            page: components["schemas"]["Page"];
-        };
-        Affected: {
-            /** Format: uint64 */
-            messages: string;
-            /**
-             * Format: int64
-             * @description Bytes.
-             */
-            bytes: number;
-            /** Format: int64 */
-            consumers: number;
-        };
-        /** @description What the call would do; nothing was changed. `stream.state` is empty for a stream that does not exist yet. */
-        StreamDryRun: {
-            valid: boolean;
-            stream: components["schemas"]["Stream"];
-            changes: components["schemas"]["FieldChange"][];
-            affected: components["schemas"]["Affected"];
-            impact?: components["schemas"]["UpdateImpact"];
-        };
         FieldChange: {
             field: string;
             /** @description Any JSON value; null when unset. */
             from: unknown;
             /** @description Any JSON value; null when unset. */
             to: unknown;
-        };
-        DeleteDryRun: {
-            affected: components["schemas"]["Affected"];
-            /**
-             * Format: date-time
-             * @description Null when the deletion is final.
-             */
-            restorable_until?: string | null;
-        };
-        PurgeRequest: {
-            /** @description Only messages of these subjects; wildcards allowed. */
-            subject?: string;
-            /**
-             * Format: uint64
-             * @description Purge messages before this sequence.
-             */
-            seq?: string;
-            /**
-             * Format: uint64
-             * @description Keep so many of the newest messages.
-             */
-            keep?: string;
-        };
-        PurgeResult: {
-            /** Format: uint64 */
-            purged: string;
-        };
-        PurgeDryRun: {
-            would_purge: components["schemas"]["WouldPurge"];
-        };
-        WouldPurge: {
-            /**
-             * Format: uint64
-             * @description Null where the broker cannot tell.
-             */
-            messages: string | null;
-            /**
-             * Format: int64
-             * @description Null when only a part is purged: the broker does not tell.
-             */
-            bytes: number | null;
-        };
-        Payload: {
-            /** @enum {string} */
-            encoding: "utf8" | "base64";
-            data: string;
-            truncated: boolean;
-        };
-        Message: {
-            /** Format: uint64 */
-            seq: string;
-            /** Format: date-time */
-            time: string;
-            subject: string;
-            headers: {
-                [key: string]: string[];
-            };
-            /**
-             * Format: int64
-             * @description Payload bytes, whole.
-             */
-            size: number;
-            payload: components["schemas"]["Payload"];
-        };
-        MessagePage: {
-            data: components["schemas"]["Message"][];
-            page: components["schemas"]["Page"];
-        };
-        SubjectCount: {
-            subject: string;
-            /** Format: uint64 */
-            messages: string;
-        };
-        SubjectPage: {
-            data: components["schemas"]["SubjectCount"][];
-            page: components["schemas"]["Page"];
-        };
-        /** @description 1 to 255 bytes of UTF-8 without white space and without . * > / \. Percent-encoded in a path; cannot be changed later. */
-        ConsumerName: string;
-        /**
-         * @description Makes a durable consumer unless `inactive_threshold` is given.
-         * @example {
-         *       "name": "billing-worker",
-         *       "ack_policy": "explicit",
-         *       "ack_wait": "30s",
-         *       "max_deliver": 5,
-         *       "filter_subjects": [
-         *         "orders.eu.>"
-         *       ]
-         *     }
-         */
-        ConsumerCreate: {
-            name: components["schemas"]["ConsumerName"];
-            description?: string;
-            /** @enum {string} */
-            deliver_policy?: "all" | "last" | "new" | "by_start_sequence" | "by_start_time" | "last_per_subject";
-            /** Format: uint64 */
-            opt_start_seq?: string;
-            /** Format: date-time */
-            opt_start_time?: string;
-            /** @enum {string} */
-            ack_policy?: "explicit" | "all" | "none" | "flow_control";
-            /**
-             * Format: duration-go
-             * @description A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            ack_wait?: string;
-            /**
-             * Format: int64
-             * @description -1 is unlimited.
-             */
-            max_deliver?: number;
-            backoff?: string[];
-            filter_subject?: string;
-            filter_subjects?: string[];
-            /** @enum {string} */
-            replay_policy?: "instant" | "original";
-            sample_freq?: string;
-            /**
-             * Format: int64
-             * @description -1 is unlimited.
-             */
-            max_ack_pending?: number;
-            /** Format: int64 */
-            max_waiting?: number;
-            /** Format: int64 */
-            max_batch?: number;
-            /**
-             * Format: duration-go
-             * @description A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            max_expires?: string;
-            /**
-             * Format: int64
-             * @description Bytes.
-             */
-            max_bytes?: number;
-            /**
-             * Format: duration-go
-             * @description A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            inactive_threshold?: string;
-            /**
-             * Format: int64
-             * @description 0: as the stream.
-             */
-            num_replicas?: number;
-            mem_storage?: boolean;
-            headers_only?: boolean;
-            deliver_subject?: string;
-            deliver_group?: string;
-            flow_control?: boolean;
-            /**
-             * Format: duration-go
-             * @description A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            idle_heartbeat?: string;
-            /** Format: int64 */
-            rate_limit_bps?: number;
-            priority_groups?: string[];
-            /** @enum {string} */
-            priority_policy?: "none" | "overflow" | "pinned_client" | "prioritized";
-            /**
-             * Format: duration-go
-             * @description A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            priority_timeout?: string;
-            /** Format: date-time */
-            pause_until?: string;
-            metadata?: {
-                [key: string]: string;
-            };
-            /** @description Messages that exhaust `max_deliver` or are terminated are stored by the stream that takes this subject. Kept as the metadata `penstock.dead_letter_subject`. */
-            dead_letter_subject?: string;
-            /**
-             * Format: int64
-             * @description At most one message for each value of this subject token (1 is the first) is in flight. Kept as the metadata `penstock.key_token`.
-             */
-            key_token?: number;
-        };
-        /** @description Merge patch: null takes a field back to the broker's default. A consumer has one filter setting: `filter_subject` or `filter_subjects` replaces whichever of the two it has, and null, "" or [] in either removes the filter unless the other one names a new filter. */
-        ConsumerPatch: {
-            description?: string | null;
-            /** @enum {string|null} */
-            deliver_policy?: "all" | "last" | "new" | "by_start_sequence" | "by_start_time" | "last_per_subject" | null;
-            /** Format: uint64 */
-            opt_start_seq?: string | null;
-            /** Format: date-time */
-            opt_start_time?: string | null;
-            /** @enum {string|null} */
-            ack_policy?: "explicit" | "all" | "none" | "flow_control" | null;
-            /**
-             * Format: duration-go
-             * @description A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            ack_wait?: string | null;
-            /**
-             * Format: int64
-             * @description -1 is unlimited.
-             */
-            max_deliver?: number | null;
-            backoff?: string[] | null;
-            filter_subject?: string | null;
-            filter_subjects?: string[] | null;
-            /** @enum {string|null} */
-            replay_policy?: "instant" | "original" | null;
-            sample_freq?: string | null;
-            /**
-             * Format: int64
-             * @description -1 is unlimited.
-             */
-            max_ack_pending?: number | null;
-            /** Format: int64 */
-            max_waiting?: number | null;
-            /** Format: int64 */
-            max_batch?: number | null;
-            /**
-             * Format: duration-go
-             * @description A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            max_expires?: string | null;
-            /**
-             * Format: int64
-             * @description Bytes.
-             */
-            max_bytes?: number | null;
-            /**
-             * Format: duration-go
-             * @description A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            inactive_threshold?: string | null;
-            /**
-             * Format: int64
-             * @description 0: as the stream.
-             */
-            num_replicas?: number | null;
-            mem_storage?: boolean | null;
-            headers_only?: boolean | null;
-            deliver_subject?: string | null;
-            deliver_group?: string | null;
-            flow_control?: boolean | null;
-            /**
-             * Format: duration-go
-             * @description A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            idle_heartbeat?: string | null;
-            /** Format: int64 */
-            rate_limit_bps?: number | null;
-            priority_groups?: string[] | null;
-            /** @enum {string|null} */
-            priority_policy?: "none" | "overflow" | "pinned_client" | "prioritized" | null;
-            /**
-             * Format: duration-go
-             * @description A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            priority_timeout?: string | null;
-            /** Format: date-time */
-            pause_until?: string | null;
-            metadata?: {
-                [key: string]: string | null;
-            } | null;
-            /** @description Messages that exhaust `max_deliver` or are terminated are stored by the stream that takes this subject. Kept as the metadata `penstock.dead_letter_subject`. */
-            dead_letter_subject?: string | null;
-            /**
-             * Format: int64
-             * @description At most one message for each value of this subject token (1 is the first) is in flight. Kept as the metadata `penstock.key_token`.
-             */
-            key_token?: number | null;
         };
         SequencePair: {
             /** Format: uint64 */
@@ -4237,233 +2933,11 @@ export interface components {
             /** Format: date-time */
             last_active: string | null;
         };
-        Consumer: {
-            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            account_id: string;
-            stream_name: components["schemas"]["StreamName"];
-            name: components["schemas"]["ConsumerName"];
-            /** @description Same as the name for a durable consumer. */
-            durable_name: string | null;
-            description?: string;
-            /** @enum {string} */
-            deliver_policy: "all" | "last" | "new" | "by_start_sequence" | "by_start_time" | "last_per_subject";
-            /** Format: uint64 */
-            opt_start_seq?: string;
-            /** Format: date-time */
-            opt_start_time?: string;
-            /** @enum {string} */
-            ack_policy: "explicit" | "all" | "none" | "flow_control";
-            /**
-             * Format: duration-go
-             * @description A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            ack_wait?: string;
-            /**
-             * Format: int64
-             * @description -1 is unlimited.
-             */
-            max_deliver?: number;
-            backoff?: string[];
-            filter_subject?: string;
-            filter_subjects?: string[];
-            /** @enum {string} */
-            replay_policy: "instant" | "original";
-            sample_freq?: string;
-            /**
-             * Format: int64
-             * @description -1 is unlimited.
-             */
-            max_ack_pending?: number;
-            /** Format: int64 */
-            max_waiting?: number;
-            /** Format: int64 */
-            max_batch?: number;
-            /**
-             * Format: duration-go
-             * @description A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            max_expires?: string;
-            /**
-             * Format: int64
-             * @description Bytes.
-             */
-            max_bytes?: number;
-            /**
-             * Format: duration-go
-             * @description A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            inactive_threshold?: string;
-            /**
-             * Format: int64
-             * @description 0: as the stream.
-             */
-            num_replicas?: number;
-            mem_storage?: boolean;
-            headers_only?: boolean;
-            deliver_subject?: string;
-            deliver_group?: string;
-            flow_control?: boolean;
-            /**
-             * Format: duration-go
-             * @description A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            idle_heartbeat?: string;
-            /** Format: int64 */
-            rate_limit_bps?: number;
-            priority_groups?: string[];
-            /** @enum {string} */
-            priority_policy?: "none" | "overflow" | "pinned_client" | "prioritized";
-            /**
-             * Format: duration-go
-             * @description A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            priority_timeout?: string;
-            /** Format: date-time */
-            pause_until?: string;
-            metadata?: {
-                [key: string]: string;
-            };
-            /** @enum {string} */
-            type: "pull" | "push";
-            /** Format: date-time */
-            created_at: string;
-            delivered: components["schemas"]["SequencePair"];
-            ack_floor: components["schemas"]["SequencePair"];
-            /** Format: uint64 */
-            num_pending: string;
-            /** Format: int64 */
-            num_ack_pending: number;
-            /** Format: int64 */
-            num_redelivered: number;
-            /** Format: int64 */
-            num_waiting: number;
-            paused: boolean;
-            /**
-             * Format: duration-go
-             * @description A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            pause_remaining: string | null;
-            push_bound: boolean;
-            cluster: components["schemas"]["ClusterInfo"] | null;
-            etag: components["schemas"]["ETag"];
-            /** @description Only with `include_status=true`. */
-            status?: components["schemas"]["ConsumerStatus"] | null;
-            /** @description Messages that exhaust `max_deliver` or are terminated are stored by the stream that takes this subject. Kept as the metadata `penstock.dead_letter_subject`. */
-            dead_letter_subject?: string;
-            /**
-             * Format: int64
-             * @description At most one message for each value of this subject token (1 is the first) is in flight. Kept as the metadata `penstock.key_token`.
-             */
-            key_token?: number;
-            priority_groups_state?: components["schemas"]["PriorityGroupState"][];
-        } & {
-            [key: string]: unknown;
-        };
-        ConsumerPage: {
-            data: components["schemas"]["Consumer"][];
-            page: components["schemas"]["Page"];
-        };
-        ConsumerDryRun: {
-            valid: boolean;
-            consumer: components["schemas"]["Consumer"];
-            changes: components["schemas"]["FieldChange"][];
-            impact?: components["schemas"]["UpdateImpact"];
-        };
-        ConsumerDeleteDryRun: {
-            affected: components["schemas"]["ConsumerAffected"];
-            impact?: components["schemas"]["UpdateImpact"];
-        };
-        ConsumerAffected: {
-            /** Format: uint64 */
-            num_pending: string;
-            /** Format: int64 */
-            num_ack_pending: number;
-            /** Format: int64 */
-            num_waiting: number;
-        };
-        OnboardingStep: {
-            done: boolean;
-            /** Format: date-time */
-            at: string | null;
-        };
-        OnboardingConnected: {
-            done: boolean;
-            /** Format: date-time */
-            at: string | null;
-            client_lang: string | null;
-            client_version: string | null;
-            ip: string | null;
-            user_name: string | null;
-        };
-        Onboarding: {
-            credential_created: components["schemas"]["OnboardingStep"];
-            connected: components["schemas"]["OnboardingConnected"];
-            published: components["schemas"]["OnboardingStep"];
-            stream_created: components["schemas"]["OnboardingStep"];
-            dismissed: boolean;
-        };
-        AuditActor: {
-            /**
-             * @description `client` is a NATS client: `id` is the public key of its credential, `name` the name of the credential's user.
-             * @enum {string}
-             */
-            kind: "user" | "service_account" | "system" | "client";
-            id: string;
-            name: string;
-            /** @description The API token that was used; never the token itself. */
-            token_id: string | null;
-        };
-        AuditEvent: {
-            /** @example evt_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            id: string;
-            /** Format: date-time */
-            time: string;
-            actor: components["schemas"]["AuditActor"];
-            /**
-             * @example credential.issued
-             * @example stream.created
-             */
-            action: string;
-            /** @description Path of the object. */
-            resource: string;
-            /** @enum {string} */
-            result: "success" | "failure";
-            ip: string | null;
-            user_agent: string | null;
-            request_id: string | null;
-            details: {
-                [key: string]: unknown;
-            };
-            /** @description Hex SHA-256 over the previous event's hash and this event. */
-            hash: string;
-        };
-        AuditEventPage: {
-            data: components["schemas"]["AuditEvent"][];
-            page: components["schemas"]["Page"];
-        };
-        /**
-         * @description A right, as operations ask for it (`x-permission`) and roles hold it. `messages:*` is about payloads: messages, KV entries, objects.
-         * @enum {string}
-         */
-        Permission: "organization:read" | "organization:write" | "members:read" | "members:write" | "service_accounts:read" | "service_accounts:write" | "audit:read" | "projects:read" | "projects:write" | "accounts:read" | "accounts:write" | "sharing:read" | "sharing:write" | "signing_keys:read" | "signing_keys:write" | "credentials:read" | "credentials:write" | "streams:read" | "streams:write" | "consumers:read" | "consumers:write" | "kv:read" | "kv:write" | "objects:read" | "objects:write" | "messages:read" | "messages:write" | "billing:read" | "billing:write";
         /**
          * @description `owner` everything; `admin` everything but the organisation itself, and no owners; `developer` streams, consumers, buckets, messages, credentials; `viewer` reads all but payloads and the audit log; `billing` sees what costs money. Given for an organisation it holds in all its projects.
          * @enum {string}
          */
         Role: "owner" | "admin" | "developer" | "viewer" | "billing";
-        RoleDefinition: {
-            name: components["schemas"]["Role"];
-            permissions: components["schemas"]["Permission"][];
-        };
-        RoleList: {
-            data: components["schemas"]["RoleDefinition"][];
-        };
         PrincipalRef: {
             /** @enum {string} */
             kind: "user" | "service_account";
@@ -4474,6 +2948,261 @@ export interface components {
         };
         /** Format: email */
         Email: string;
+        /**
+         * @description A permission; `*:read`: all that end in `:read` but `messages:read`; `*`: whatever the owner may. What counts is the owner's right at the time of the call, cut down to this.
+         * @enum {string}
+         */
+        TokenScope: "*" | "*:read" | "organization:read" | "organization:write" | "members:read" | "members:write" | "service_accounts:read" | "service_accounts:write" | "audit:read" | "projects:read" | "projects:write" | "accounts:read" | "accounts:write" | "sharing:read" | "sharing:write" | "signing_keys:read" | "signing_keys:write" | "credentials:read" | "credentials:write" | "streams:read" | "streams:write" | "consumers:read" | "consumers:write" | "kv:read" | "kv:write" | "objects:read" | "objects:write" | "messages:read" | "messages:write" | "billing:read" | "billing:write";
+        /** @description What a change would lose, stop or disconnect. Only what applies is there. */
+        Impact: {
+            /** Format: int64 */
+            accounts?: number;
+            /** Format: int64 */
+            streams?: number;
+            /** Format: int64 */
+            consumers?: number;
+            /**
+             * Format: int64
+             * @description Users that lose access or have to reconnect.
+             */
+            users?: number;
+            /**
+             * Format: int64
+             * @description JWTs that stop being good.
+             */
+            credentials?: number;
+            /**
+             * Format: int64
+             * @description Open connections that are closed; left out where the broker does not tell.
+             */
+            connections?: number;
+            /** Format: int64 */
+            exports?: number;
+            /**
+             * Format: int64
+             * @description Imports, of other accounts too, that stop working.
+             */
+            imports?: number;
+            /** Format: int64 */
+            shares?: number;
+            /**
+             * Format: uint64
+             * @description Messages that are lost, or kept until `restorable_until`.
+             */
+            messages?: string;
+            /**
+             * Format: int64
+             * @description Bytes.
+             */
+            bytes?: number;
+            /** Format: int64 */
+            entries?: number;
+        };
+        /** @description Answer of a call with dry_run=true. Nothing was changed. */
+        DryRun: {
+            /** @description Always true: what would be refused is answered with the refusal itself. */
+            valid: boolean;
+            changes: components["schemas"]["FieldChange"][];
+            affected: components["schemas"]["Impact"];
+            /** @description Sentences for the person who decides. */
+            warnings: string[];
+            /**
+             * Format: date-time
+             * @description Until when a deletion could be taken back; null when it is final or nothing is deleted.
+             */
+            restorable_until: string | null;
+            impact?: components["schemas"]["UpdateImpact"];
+        };
+        /** @description A consumer made beforehand to source with. */
+        SourceConsumer: {
+            name?: string;
+            deliver_subject?: string;
+        };
+        /** @description Letters, digits, _ and -; cannot be changed later. */
+        BucketName: string;
+        /** @description Stored messages that the change removes at once and for good. They are counted at the time of the dry run. */
+        Removal: {
+            /**
+             * Format: uint64
+             * @description "0" when nothing is removed.
+             */
+            messages: string;
+            /**
+             * Format: int64
+             * @description Bytes; estimated from the mean size of a message unless all or none go.
+             */
+            bytes: number;
+            /** @description False when `messages` is an estimate. */
+            exact: boolean;
+        };
+        /** @description In the dry run of an update of a stream, bucket or consumer, and of a consumer's deletion. A consumer's change removes messages only from a stream with interest retention. */
+        UpdateImpact: {
+            removes: components["schemas"]["Removal"];
+        };
+        /** @description Each is a number a second on each node, with a burst of one second; -1 is unlimited. A publisher above a rate is slowed down and loses nothing; a connect is delayed, then refused. */
+        RateLimits: {
+            /**
+             * Format: int64
+             * @description Messages published.
+             */
+            messages: number;
+            /**
+             * Format: int64
+             * @description Bytes of headers and payloads published.
+             */
+            bytes: number;
+            /**
+             * Format: int64
+             * @description Requests to the JetStream API, without pulls and direct gets.
+             */
+            api_calls: number;
+            /**
+             * Format: int64
+             * @description New connections.
+             */
+            connects: number;
+        };
+        /** @description Each is a number a second on each node, from 1 to 10^12. What is left out stays; -1 or null removes a limit. */
+        RateLimitsPatch: {
+            /**
+             * Format: int64
+             * @description Messages published.
+             */
+            messages?: number | null;
+            /**
+             * Format: int64
+             * @description Bytes of headers and payloads published.
+             */
+            bytes?: number | null;
+            /**
+             * Format: int64
+             * @description Requests to the JetStream API, without pulls and direct gets.
+             */
+            api_calls?: number | null;
+            /**
+             * Format: int64
+             * @description New connections.
+             */
+            connects?: number | null;
+        };
+        /** @description How far a mirror or source has copied its origin. */
+        SourceStatus: {
+            /** @description The origin's stream. */
+            name: string;
+            external: components["schemas"]["ExternalStream"] | null;
+            filter_subject: string | null;
+            /** @enum {string} */
+            state: "connecting" | "catching_up" | "current" | "stalled";
+            /**
+             * Format: uint64
+             * @description Messages of the origin that are not copied yet.
+             */
+            lag: string;
+            /**
+             * Format: duration-go
+             * @description How far the copy is behind in time.
+             * @example 72h
+             */
+            lag_time: string;
+            /**
+             * Format: uint64
+             * @description The origin's sequence that was copied last.
+             */
+            last_seq: string;
+            /** @description Null, or `origin_missing`, `origin_unreachable`, `origin_refused`, `origin_recreated`, `flow_control_unanswered`, `stream_full`, `account_limit`, `storage_full`, `sealed`, `suspended` or `message_refused`. New ones may be added. */
+            stall_reason: string | null;
+            /** @description The last failure, as a sentence. */
+            error: string | null;
+        };
+        ScheduleCounts: {
+            /** Format: uint64 */
+            count: string;
+            /** Format: date-time */
+            next_at: string | null;
+            /**
+             * Format: uint64
+             * @description Firings that the stream refused.
+             */
+            failed: string;
+            /** @description The last refusal. */
+            error: string | null;
+        };
+        PriorityGroupState: {
+            group: string;
+            pinned_client_id: string | null;
+            /** Format: date-time */
+            pinned_at: string | null;
+        };
+        /** @description From delivery to acknowledgement. */
+        AckLatency: {
+            /** Format: uint64 */
+            count: string;
+            /**
+             * Format: duration-go
+             * @example 72h
+             */
+            p50: string;
+            /**
+             * Format: duration-go
+             * @example 72h
+             */
+            p99: string;
+            /**
+             * Format: duration-go
+             * @example 72h
+             */
+            max: string;
+        };
+        DeadLetterCounts: {
+            /**
+             * Format: int64
+             * @description Dead letters that their stream has not taken yet.
+             */
+            waiting: number;
+            /**
+             * Format: uint64
+             * @description Handed over since `counted_since`.
+             */
+            stored: string;
+            /**
+             * Format: uint64
+             * @description Left their own stream, by its limits or a deletion, while they waited.
+             */
+            removed: string;
+            /** @description Why they wait. */
+            error: string | null;
+        };
+        Redrive: {
+            /** @enum {string} */
+            state: "running" | "cancelling" | "done" | "cancelled" | "failed";
+            /** Format: uint64 */
+            total: string;
+            /** Format: uint64 */
+            done: string;
+            /**
+             * Format: uint64
+             * @description Gone, or not this consumer's.
+             */
+            skipped: string;
+            subject: string | null;
+            /** Format: int64 */
+            rate: number | null;
+            /** Format: date-time */
+            started_at: string | null;
+            error: string | null;
+        };
+        /**
+         * @description A right, as operations ask for it (`x-permission`) and roles hold it. `messages:*` is about payloads: messages, KV entries, objects.
+         * @enum {string}
+         */
+        Permission: "organization:read" | "organization:write" | "members:read" | "members:write" | "service_accounts:read" | "service_accounts:write" | "audit:read" | "projects:read" | "projects:write" | "accounts:read" | "accounts:write" | "sharing:read" | "sharing:write" | "signing_keys:read" | "signing_keys:write" | "credentials:read" | "credentials:write" | "streams:read" | "streams:write" | "consumers:read" | "consumers:write" | "kv:read" | "kv:write" | "objects:read" | "objects:write" | "messages:read" | "messages:write" | "billing:read" | "billing:write";
+        RoleDefinition: {
+            name: components["schemas"]["Role"];
+            permissions: components["schemas"]["Permission"][];
+        };
+        RoleList: {
+            data: components["schemas"]["RoleDefinition"][];
+        };
         Member: {
             /**
              * @description The person.
@@ -4590,163 +3319,6 @@ export interface components {
             organization_name: string;
             role: components["schemas"]["Role"];
         };
-        ServiceAccount: {
-            /** @example sa_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            id: string;
-            /** @example org_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            organization_id: string;
-            /**
-             * @description Set: roles can be given in this project only.
-             * @example proj_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
-             */
-            project_id: string | null;
-            name: components["schemas"]["Slug"];
-            description: string;
-            /** @description All its tokens are refused. */
-            disabled: boolean;
-            /**
-             * Format: int64
-             * @description Tokens that are not revoked.
-             */
-            token_count: number;
-            /** Format: date-time */
-            created_at: string;
-            created_by: string;
-            /** Format: date-time */
-            updated_at: string;
-            etag: components["schemas"]["ETag"];
-        };
-        ServiceAccountPage: {
-            data: components["schemas"]["ServiceAccount"][];
-            page: components["schemas"]["Page"];
-        };
-        ServiceAccountCreate: {
-            name: components["schemas"]["Slug"];
-            description?: string | null;
-            /** @description Confine it to this project. */
-            project_id?: string | null;
-        };
-        ServiceAccountPatch: {
-            name?: components["schemas"]["Slug"];
-            description?: string | null;
-            disabled?: boolean;
-        };
-        /**
-         * @description A permission; `*:read`: all that end in `:read` but `messages:read`; `*`: whatever the owner may. What counts is the owner's right at the time of the call, cut down to this.
-         * @enum {string}
-         */
-        TokenScope: "*" | "*:read" | "organization:read" | "organization:write" | "members:read" | "members:write" | "service_accounts:read" | "service_accounts:write" | "audit:read" | "projects:read" | "projects:write" | "accounts:read" | "accounts:write" | "sharing:read" | "sharing:write" | "signing_keys:read" | "signing_keys:write" | "credentials:read" | "credentials:write" | "streams:read" | "streams:write" | "consumers:read" | "consumers:write" | "kv:read" | "kv:write" | "objects:read" | "objects:write" | "messages:read" | "messages:write" | "billing:read" | "billing:write";
-        ApiToken: {
-            /** @example tok_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            id: string;
-            /** @example org_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            organization_id: string;
-            /**
-             * @description `service_account` (`pst_sat_…`) or `personal` (`pst_pat_…`).
-             * @enum {string}
-             */
-            kind: "service_account" | "personal";
-            owner: components["schemas"]["PrincipalRef"];
-            name: components["schemas"]["Slug"];
-            /**
-             * @description First characters of the secret, to recognise it by.
-             * @example pst_sat_a7Qx
-             */
-            prefix: string;
-            scopes: components["schemas"]["TokenScope"][];
-            /** @description Empty: no limit to projects. */
-            project_ids: string[];
-            /** @description Addresses it may come from. Empty: any. */
-            cidrs: string[];
-            /** @enum {string} */
-            state: "active" | "disabled" | "expired" | "revoked";
-            /** Format: date-time */
-            expires_at: string;
-            /**
-             * Format: date-time
-             * @description After a rotation: until when the secret before works too.
-             */
-            previous_valid_until: string | null;
-            /**
-             * Format: date-time
-             * @description To the minute.
-             */
-            last_used_at: string | null;
-            last_used_ip: string | null;
-            /** Format: date-time */
-            created_at: string;
-            created_by: string;
-            /** Format: date-time */
-            updated_at: string;
-            etag: components["schemas"]["ETag"];
-        };
-        ApiTokenPage: {
-            data: components["schemas"]["ApiToken"][];
-            page: components["schemas"]["Page"];
-        };
-        ApiTokenCreate: {
-            name: components["schemas"]["Slug"];
-            scopes: components["schemas"]["TokenScope"][];
-            /** @description Only what lies in these projects. Empty or left out: no limit. */
-            project_ids?: string[] | null;
-            /** @description IPv4 and IPv6. Empty or left out: any address. */
-            cidrs?: string[] | null;
-            /**
-             * Format: duration-go
-             * @description Default 2160h (90 d), 1m to 8784h. A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            expires_in?: string | null;
-        };
-        PersonalTokenCreate: {
-            /** @description The organisation that it works in. */
-            organization_id: string;
-            name: components["schemas"]["Slug"];
-            scopes: components["schemas"]["TokenScope"][];
-            /** @description Only what lies in these projects. Empty or left out: no limit. */
-            project_ids?: string[] | null;
-            /** @description IPv4 and IPv6. Empty or left out: any address. */
-            cidrs?: string[] | null;
-            /**
-             * Format: duration-go
-             * @description Default 2160h (90 d), 1m to 8784h. A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            expires_in?: string | null;
-        };
-        ApiTokenPatch: {
-            name?: components["schemas"]["Slug"];
-            scopes?: components["schemas"]["TokenScope"][];
-            /** @description Only what lies in these projects. Empty or left out: no limit. */
-            project_ids?: string[];
-            /** @description IPv4 and IPv6. Empty or left out: any address. */
-            cidrs?: string[];
-            disabled?: boolean;
-        };
-        ApiTokenRotate: {
-            /**
-             * Format: duration-go
-             * @description How long the old secret works beside the new one. Default 0s, at most 72h. A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            overlap?: string | null;
-            /**
-             * Format: duration-go
-             * @description New end of the token, from now. Default: as long as it was made for. A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            expires_in?: string | null;
-        };
-        ApiTokenResult: {
-            token: components["schemas"]["ApiToken"];
-            /**
-             * @description The token itself; only in this answer.
-             * @example pst_sat_a7Qx…
-             */
-            secret: string | null;
-            /** @enum {string|null} */
-            code: "secret_already_delivered" | null;
-        };
         PrincipalToken: {
             /** @example tok_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
             id: string;
@@ -4790,65 +3362,190 @@ export interface components {
             /** @description What was looked at, in order. */
             trace: string[];
         };
-        /** @description What a change would lose, stop or disconnect. Only what applies is there. */
-        Impact: {
-            /** Format: int64 */
-            accounts?: number;
-            /** Format: int64 */
-            streams?: number;
-            /** Format: int64 */
-            consumers?: number;
-            /**
-             * Format: int64
-             * @description Users that lose access or have to reconnect.
-             */
-            users?: number;
-            /**
-             * Format: int64
-             * @description JWTs that stop being good.
-             */
-            credentials?: number;
-            /**
-             * Format: int64
-             * @description Open connections that are closed; left out where the broker does not tell.
-             */
-            connections?: number;
-            /** Format: int64 */
-            exports?: number;
-            /**
-             * Format: int64
-             * @description Imports, of other accounts too, that stop working.
-             */
-            imports?: number;
-            /** Format: int64 */
-            shares?: number;
-            /**
-             * Format: uint64
-             * @description Messages that are lost, or kept until `restorable_until`.
-             */
-            messages?: string;
+        /** @description -1 is unlimited. */
+        JetStreamLimits: {
             /**
              * Format: int64
              * @description Bytes.
              */
-            bytes?: number;
+            memory_bytes: number;
+            /**
+             * Format: int64
+             * @description Bytes.
+             */
+            storage_bytes: number;
             /** Format: int64 */
-            entries?: number;
+            streams: number;
+            /** Format: int64 */
+            consumers: number;
+            /** Format: int64 */
+            max_ack_pending: number;
+            /**
+             * Format: int64
+             * @description Bytes.
+             */
+            memory_max_stream_bytes: number;
+            /**
+             * Format: int64
+             * @description Bytes.
+             */
+            storage_max_stream_bytes: number;
+            max_bytes_required: boolean;
         };
-        /** @description Answer of a call with dry_run=true. Nothing was changed. */
-        DryRun: {
-            /** @description Always true: what would be refused is answered with the refusal itself. */
-            valid: boolean;
-            changes: components["schemas"]["FieldChange"][];
-            affected: components["schemas"]["Impact"];
-            /** @description Sentences for the person who decides. */
-            warnings: string[];
+        /** @description -1 is unlimited. JetStream has either one limit for all streams (`jetstream`) or one for each number of replicas (`tiers`). */
+        AccountLimits: {
+            /** Format: int64 */
+            connections: number;
+            /** Format: int64 */
+            leaf_nodes: number;
+            /** Format: int64 */
+            subscriptions: number;
+            /**
+             * Format: int64
+             * @description Bytes.
+             */
+            payload_bytes: number;
+            /** Format: int64 */
+            imports: number;
+            /** Format: int64 */
+            exports: number;
+            /** @description Whether exports may have wildcards. */
+            wildcard_exports: boolean;
+            /** @description Whether JWTs may be used without a key. */
+            bearer_tokens_allowed: boolean;
+            jetstream: components["schemas"]["JetStreamLimits"] | null;
+            /** @description Limits by replicas, keys R1, R3 and R5; then `jetstream` is null. */
+            tiers: {
+                [key: string]: components["schemas"]["JetStreamLimits"];
+            } | null;
+        };
+        AccountUsage: {
+            /**
+             * Format: int64
+             * @description What counts against the limit of streams: each bucket is kept in a stream of its own.
+             */
+            streams: number;
+            /** Format: int64 */
+            consumers: number;
+            /**
+             * Format: int64
+             * @description Bytes.
+             */
+            storage_bytes: number;
+            /**
+             * Format: int64
+             * @description Bytes.
+             */
+            memory_bytes: number;
+            /**
+             * Format: int64
+             * @description Null where the broker does not tell.
+             */
+            connections: number | null;
+            /**
+             * Format: int64
+             * @description How many of `streams` are key-value buckets.
+             */
+            kv_buckets?: number;
+            /**
+             * Format: int64
+             * @description How many of `streams` are object buckets.
+             */
+            object_buckets?: number;
+        };
+        /** @description `usage` is null in lists and when the broker cannot be asked. */
+        Account: {
+            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            id: string;
+            /** @example org_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            organization_id: string;
+            /** @example proj_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            project_id: string;
+            name: components["schemas"]["Slug"];
+            /** @description The account's nkey (A…); null until account-service has made it. */
+            public_key: string | null;
+            /**
+             * @description `deleted` can be restored until purge_at; `deleting` cannot.
+             * @enum {string}
+             */
+            state: "active" | "suspended" | "deleted" | "deleting";
+            limits: components["schemas"]["AccountLimits"];
+            /** @description The account's own rates; -1 follows the plan. */
+            rate_limits: components["schemas"]["RateLimits"];
+            /** @description What the broker is given: the lowest of the account's rates, the plan's and a spent budget's throttle. It changes with these, without a new ETag. */
+            effective_rate_limits: components["schemas"]["RateLimits"];
+            /** @description While true a deletion is refused with 409 deletion_protected. */
+            deletion_protection: boolean;
+            default_permissions: components["schemas"]["PermissionSet"] | null;
+            mappings: components["schemas"]["SubjectMapping"][];
+            /** Format: date-time */
+            deleted_at: string | null;
             /**
              * Format: date-time
-             * @description Until when a deletion could be taken back; null when it is final or nothing is deleted.
+             * @description From then on a deleted account is gone for good.
              */
-            restorable_until: string | null;
-            impact?: components["schemas"]["UpdateImpact"];
+            purge_at: string | null;
+            usage: components["schemas"]["AccountUsage"] | null;
+            sync: components["schemas"]["Sync"];
+            /** Format: date-time */
+            created_at: string;
+            /** Format: date-time */
+            updated_at: string;
+            etag: components["schemas"]["ETag"];
+        };
+        AccountCreate: {
+            name: components["schemas"]["Slug"];
+            limits?: components["schemas"]["AccountLimitsPatch"];
+            /** @description Rates below the plan's; null follows the plan. Above the plan's: 409 plan_limit_exceeded. */
+            rate_limits?: components["schemas"]["RateLimitsPatch"] | null;
+            /** @description While true a deletion is refused with 409 deletion_protected. */
+            deletion_protection?: boolean;
+            default_permissions?: components["schemas"]["PermissionSet"] | null;
+            mappings?: components["schemas"]["SubjectMapping"][] | null;
+        };
+        /** @description Merge patch. `default_permissions` and `mappings` are replaced as a whole. Default permissions hold for the users of every signing-key group whose template has no `publish` or `subscribe` subjects and no `responses`; a dry run counts them in `affected.users`. */
+        AccountPatch: {
+            name?: components["schemas"]["Slug"];
+            limits?: components["schemas"]["AccountLimitsPatch"];
+            /** @description Rates below the plan's; null follows the plan. Above the plan's: 409 plan_limit_exceeded. */
+            rate_limits?: components["schemas"]["RateLimitsPatch"] | null;
+            /** @description While true a deletion is refused with 409 deletion_protected. */
+            deletion_protection?: boolean;
+            default_permissions?: components["schemas"]["PermissionSet"] | null;
+            mappings?: components["schemas"]["SubjectMapping"][] | null;
+        };
+        AccountPage: {
+            data: components["schemas"]["Account"][];
+            page: components["schemas"]["Page"];
+        };
+        ConnectInfo: {
+            client_urls: string[];
+            websocket_urls: string[];
+            tls_required: boolean;
+            account_public_key: string | null;
+            /** @description Of the node that answered last; null when none has. */
+            server_version: string | null;
+        };
+        OnboardingStep: {
+            done: boolean;
+            /** Format: date-time */
+            at: string | null;
+        };
+        OnboardingConnected: {
+            done: boolean;
+            /** Format: date-time */
+            at: string | null;
+            client_lang: string | null;
+            client_version: string | null;
+            ip: string | null;
+            user_name: string | null;
+        };
+        Onboarding: {
+            credential_created: components["schemas"]["OnboardingStep"];
+            connected: components["schemas"]["OnboardingConnected"];
+            published: components["schemas"]["OnboardingStep"];
+            stream_created: components["schemas"]["OnboardingStep"];
+            dismissed: boolean;
         };
         /** @description What is left out stays, or takes the default where nothing is set yet; null takes a limit back to that of a new account. -1 is unlimited. */
         JetStreamLimitsPatch: {
@@ -4939,766 +3636,6 @@ export interface components {
             /** @description Weights of a cluster add up to at most 100. */
             destinations: components["schemas"]["MappingDestination"][];
         };
-        /** @description Merge patch. A new name is in JWTs issued from then on. */
-        UserPatch: {
-            name?: components["schemas"]["UserName"];
-            disabled?: boolean;
-            /**
-             * Format: duration-go
-             * @description A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            jwt_ttl?: string | null;
-            /** @description Such as `team:red`, for `{{tag(team)}}` in the group's template. They go into the next JWT. */
-            tags?: string[];
-            /** @description The user's own rates, which hold beside the account's. They go into the next JWT. */
-            rate_limits?: components["schemas"]["RateLimitsPatch"] | null;
-        };
-        RotateCredentialRequest: {
-            /** @description Without it a key is made. */
-            public_key?: string;
-            /**
-             * Format: duration-go
-             * @description A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            ttl?: string;
-            /**
-             * Format: duration-go
-             * @description How long what was issued before stays good; default 0s, at most 720h. A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            overlap?: string;
-            /** @description At most one JWT is issued for a user and this key, ever; later calls get its metadata with `code` secret_already_delivered. */
-            issue_key?: string;
-        };
-        RotateKeyRequest: {
-            /**
-             * Format: duration-go
-             * @description How long JWTs signed with the previous key stay good; default 72h, at most 8760h. A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            overlap?: string;
-        };
-        Revocation: {
-            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            account_id: string;
-            /** @description A public user nkey, or * for all users. */
-            public_key: string;
-            /**
-             * Format: date-time
-             * @description JWTs issued until then are void.
-             */
-            before: string;
-            reason: string;
-            /** Format: date-time */
-            created_at: string;
-            /**
-             * Format: date-time
-             * @description Until then a JWT is known that would be good again without this revocation; null when none is.
-             */
-            valid_until: string | null;
-        };
-        RevocationCreate: {
-            /** @description A public user nkey, or * for all users. */
-            public_key: string;
-            /**
-             * Format: date-time
-             * @description Default: now. Not in the future.
-             */
-            before?: string;
-            reason?: string;
-        };
-        RevocationPage: {
-            data: components["schemas"]["Revocation"][];
-            page: components["schemas"]["Page"];
-        };
-        ServiceLatency: {
-            /**
-             * Format: int64
-             * @description Percent; 0 only for requests that ask by header.
-             */
-            sampling: number;
-            /** @description Where the reports go. */
-            subject: string;
-        };
-        Export: {
-            /** @example exp_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            id: string;
-            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            account_id: string;
-            name: components["schemas"]["Slug"];
-            /** @description May have wildcards. */
-            subject: string;
-            /** @enum {string} */
-            type: "stream" | "service";
-            description: string;
-            /**
-             * @description For services.
-             * @enum {string|null}
-             */
-            response_type: "singleton" | "stream" | "chunked" | null;
-            /** @description Whether importers need a share; default true. Without it every account of this Penstock that knows the account's key and the subject can import. */
-            token_required: boolean;
-            /**
-             * Format: int64
-             * @description Which token of the subject, from 1, is the importer's public key; 0 for none.
-             */
-            account_token_position: number;
-            service_latency: components["schemas"]["ServiceLatency"] | null;
-            /** @description Whether message traces go on into the account (services). */
-            allow_trace: boolean;
-            advertise: boolean;
-            /** Format: int64 */
-            share_count: number;
-            sync: components["schemas"]["Sync"];
-            /** Format: date-time */
-            created_at: string;
-            /** Format: date-time */
-            updated_at: string;
-            etag: components["schemas"]["ETag"];
-        };
-        ExportCreate: {
-            name: components["schemas"]["Slug"];
-            /** @description May have wildcards. */
-            subject: string;
-            /** @enum {string} */
-            type: "stream" | "service";
-            description?: string;
-            /**
-             * @description For services.
-             * @enum {string|null}
-             */
-            response_type?: "singleton" | "stream" | "chunked" | null;
-            /** @description Whether importers need a share; default true. Without it every account of this Penstock that knows the account's key and the subject can import. */
-            token_required?: boolean;
-            /**
-             * Format: int64
-             * @description Which token of the subject, from 1, is the importer's public key; 0 for none.
-             */
-            account_token_position?: number;
-            service_latency?: components["schemas"]["ServiceLatency"] | null;
-            /** @description Whether message traces go on into the account (services). */
-            allow_trace?: boolean;
-            advertise?: boolean;
-        };
-        /** @description Merge patch. Importers of a subject that is no longer there get nothing. */
-        ExportPatch: {
-            name?: components["schemas"]["Slug"];
-            /** @description May have wildcards. */
-            subject?: string;
-            description?: string;
-            /**
-             * @description For services.
-             * @enum {string|null}
-             */
-            response_type?: "singleton" | "stream" | "chunked" | null;
-            /** @description Whether importers need a share; default true. Without it every account of this Penstock that knows the account's key and the subject can import. */
-            token_required?: boolean;
-            /**
-             * Format: int64
-             * @description Which token of the subject, from 1, is the importer's public key; 0 for none.
-             */
-            account_token_position?: number;
-            service_latency?: components["schemas"]["ServiceLatency"] | null;
-            /** @description Whether message traces go on into the account (services). */
-            allow_trace?: boolean;
-            advertise?: boolean;
-        };
-        Share: {
-            /** @example shr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            id: string;
-            /** @example exp_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            export_id: string;
-            /**
-             * @description The exporter.
-             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
-             */
-            account_id: string;
-            /**
-             * @description Null when it belongs to another organisation.
-             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
-             */
-            target_account_id: string | null;
-            /** @description A public account nkey (A…). */
-            target_public_key: string;
-            /**
-             * @description `offered` waits for the target; `accepted` can be imported.
-             * @enum {string}
-             */
-            state: "offered" | "accepted" | "declined" | "revoked";
-            /**
-             * Format: duration-go
-             * @description Life of the activation from its creation, in whole seconds; null without end.
-             * @example 72h
-             */
-            expires_in?: string | null;
-            /**
-             * Format: date-time
-             * @description End of the activation; null without end.
-             */
-            expires_at: string | null;
-            /** Format: date-time */
-            decided_at: string | null;
-            /** Format: date-time */
-            created_at: string;
-            /** Format: date-time */
-            updated_at: string;
-            etag: components["schemas"]["ETag"];
-        };
-        /** @description Exactly one of `target_account_id` and `target_public_key`. */
-        ShareCreate: {
-            /**
-             * @description An account of the same organisation.
-             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
-             */
-            target_account_id?: string;
-            /** @description An account of any organisation. */
-            target_public_key?: string;
-            /** @description Accepts in the target's name; only within the organisation, default true there. */
-            auto_accept?: boolean;
-            /**
-             * Format: duration-go
-             * @description Life of the activation; without it, no end. A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            expires_in?: string;
-        };
-        /** @description A share as its target sees it: what is offered, and by whom. */
-        Offer: {
-            /** @example shr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            share_id: string;
-            /**
-             * @description The own account it is offered to.
-             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
-             */
-            account_id: string;
-            /**
-             * @description Null when it belongs to another organisation.
-             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
-             */
-            exporter_account_id: string | null;
-            /** @description A public account nkey (A…). */
-            exporter_public_key: string;
-            /** @description The exporter's organisation and account as they were called when it made the offer. Anybody can choose any name; only the key proves who offers. Null for older offers. */
-            exporter_name?: string | null;
-            name: components["schemas"]["Slug"];
-            subject: string;
-            /** @enum {string} */
-            type: "stream" | "service";
-            description: string;
-            /**
-             * @description For services.
-             * @enum {string|null}
-             */
-            response_type: "singleton" | "stream" | "chunked" | null;
-            /** Format: int64 */
-            account_token_position: number;
-            /** @enum {string} */
-            state: "offered" | "accepted" | "declined" | "revoked";
-            /** Format: date-time */
-            expires_at: string | null;
-            /** Format: int64 */
-            import_count: number;
-            /** Format: date-time */
-            created_at: string;
-            /** Format: date-time */
-            updated_at: string;
-            etag: components["schemas"]["ETag"];
-        };
-        Import: {
-            /** @example imp_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            id: string;
-            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            account_id: string;
-            name: components["schemas"]["Slug"];
-            /** @description The exporter's subject, or a part of it. */
-            subject: string;
-            /** @enum {string} */
-            type: "stream" | "service";
-            /** @description The subject here; null for the same. $1 and * refer to wildcards of `subject`. */
-            local_subject: string | null;
-            /** @description Whether the service sees who asks. */
-            share_connection_info: boolean;
-            /** @description Whether message traces come in (streams). */
-            allow_trace: boolean;
-            /**
-             * @description Null when it belongs to another organisation.
-             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
-             */
-            remote_account_id: string | null;
-            /** @description A public account nkey (A…). */
-            remote_public_key: string;
-            /** @example shr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            share_id: string | null;
-            /**
-             * @description Where the leave to import comes from.
-             * @enum {string}
-             */
-            activation: "none" | "share" | "own_token";
-            /**
-             * @description `pending`: the share is not accepted. `revoked`: it was taken back. `broken`: the export is gone.
-             * @enum {string}
-             */
-            state: "active" | "pending" | "revoked" | "broken";
-            /**
-             * Format: date-time
-             * @description End of the activation.
-             */
-            expires_at: string | null;
-            sync: components["schemas"]["Sync"];
-            /** Format: date-time */
-            created_at: string;
-            /** Format: date-time */
-            updated_at: string;
-            etag: components["schemas"]["ETag"];
-        };
-        /** @description Exactly one of `share_id`, `remote_account_id` and `remote_public_key`. With a share `subject` is the share's unless given. A share for the account is found and used by itself. */
-        ImportCreate: {
-            name: components["schemas"]["Slug"];
-            /** @description The exporter's subject, or a part of it. */
-            subject?: string;
-            /** @enum {string} */
-            type: "stream" | "service";
-            /** @description The subject here; null for the same. $1 and * refer to wildcards of `subject`. */
-            local_subject?: string | null;
-            /** @description Whether the service sees who asks. */
-            share_connection_info?: boolean;
-            /** @description Whether message traces come in (streams). */
-            allow_trace?: boolean;
-            /**
-             * @description An account of the same organisation.
-             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
-             */
-            remote_account_id?: string;
-            /** @description A public account nkey (A…). */
-            remote_public_key?: string;
-            /**
-             * @description An offer to this account; creating the import accepts it.
-             * @example shr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
-             */
-            share_id?: string;
-            /** @description An activation JWT that the exporter gave out by hand. Never shown again. */
-            activation_token?: string;
-        };
-        /** @description Merge patch. */
-        ImportPatch: {
-            name?: components["schemas"]["Slug"];
-            /** @description The exporter's subject, or a part of it. */
-            subject?: string;
-            /** @description The subject here; null for the same. $1 and * refer to wildcards of `subject`. */
-            local_subject?: string | null;
-            /** @description Whether the service sees who asks. */
-            share_connection_info?: boolean;
-            /** @description Whether message traces come in (streams). */
-            allow_trace?: boolean;
-            activation_token?: string;
-        };
-        ExportPage: {
-            data: components["schemas"]["Export"][];
-            page: components["schemas"]["Page"];
-        };
-        SharePage: {
-            data: components["schemas"]["Share"][];
-            page: components["schemas"]["Page"];
-        };
-        OfferPage: {
-            data: components["schemas"]["Offer"][];
-            page: components["schemas"]["Page"];
-        };
-        ImportPage: {
-            data: components["schemas"]["Import"][];
-            page: components["schemas"]["Page"];
-        };
-        /** @description A consumer made beforehand to source with. */
-        SourceConsumer: {
-            name?: string;
-            deliver_subject?: string;
-        };
-        PauseRequest: {
-            /** Format: date-time */
-            pause_until: string;
-        };
-        ResetRequest: {
-            /**
-             * Format: uint64
-             * @description Next stream sequence; without it the first one not acknowledged.
-             */
-            seq?: string;
-        };
-        UnpinRequest: {
-            group: string;
-        };
-        /** @description A deleted stream or bucket that can be restored. */
-        DeletedStream: {
-            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            account_id: string;
-            name: components["schemas"]["StreamName"];
-            /** @enum {string} */
-            kind: "stream" | "kv_bucket" | "object_bucket";
-            /** Format: uint64 */
-            messages: string;
-            /** Format: int64 */
-            bytes: number;
-            /** Format: date-time */
-            deleted_at: string;
-            /** Format: date-time */
-            purge_at: string;
-        };
-        DeletedStreamPage: {
-            data: components["schemas"]["DeletedStream"][];
-            page: components["schemas"]["Page"];
-        };
-        /** @description Letters, digits, _ and -; cannot be changed later. */
-        BucketName: string;
-        KvBucket: {
-            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            account_id: string;
-            name: components["schemas"]["BucketName"];
-            stream_name: components["schemas"]["StreamName"];
-            description: string;
-            /** @enum {string} */
-            storage: "file" | "memory";
-            /**
-             * Format: int64
-             * @description 1, 3 or 5.
-             */
-            num_replicas: number;
-            /**
-             * Format: int64
-             * @description Bytes, -1 is unlimited.
-             */
-            max_bytes: number;
-            /**
-             * Format: duration-go
-             * @description "0s" keeps for ever. A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            ttl: string;
-            compression: boolean;
-            placement: components["schemas"]["Placement"] | null;
-            metadata: {
-                [key: string]: string;
-            };
-            /** @description While true a deletion is refused with 409 deletion_protected. */
-            deletion_protection: boolean;
-            /**
-             * Format: int64
-             * @description Values kept of each key.
-             */
-            history: number;
-            /**
-             * Format: int64
-             * @description Bytes, -1 is the account's limit.
-             */
-            max_value_size: number;
-            /**
-             * Format: duration-go
-             * @description Life of the markers that expiry leaves; "0s" for none. A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            limit_marker_ttl: string;
-            mirror: components["schemas"]["StreamSource"] | null;
-            sources: components["schemas"]["StreamSource"][];
-            republish: components["schemas"]["Republish"] | null;
-            /**
-             * Format: int64
-             * @description Values stored, history and markers included.
-             */
-            values: number;
-            /**
-             * Format: int64
-             * @description Bytes.
-             */
-            bytes: number;
-            /** Format: date-time */
-            created_at: string;
-            cluster: components["schemas"]["ClusterInfo"] | null;
-            etag: components["schemas"]["ETag"];
-            /** @description Only with `include_status=true`. */
-            status?: components["schemas"]["StreamStatus"] | null;
-        };
-        /** @description Storage, compression aside, takes effect at once; `storage` and `mirror` are fixed later. */
-        KvBucketCreate: {
-            name: components["schemas"]["BucketName"];
-            description?: string;
-            /** @enum {string} */
-            storage?: "file" | "memory";
-            /**
-             * Format: int64
-             * @description 1, 3 or 5; without it the project's `default_replicas`. An explicit 1 holds whatever the project's `min_replicas` is; any other number below that is refused.
-             */
-            num_replicas?: number;
-            /**
-             * Format: int64
-             * @description Bytes, -1 is unlimited.
-             */
-            max_bytes?: number;
-            /**
-             * Format: duration-go
-             * @description "0s" keeps for ever. A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            ttl?: string;
-            compression?: boolean;
-            placement?: components["schemas"]["Placement"];
-            metadata?: {
-                [key: string]: string;
-            };
-            /** @description While true a deletion is refused, here with 409 deletion_protected and for NATS clients with a JetStream error. */
-            deletion_protection?: boolean;
-            /**
-             * Format: int64
-             * @description Values kept of each key.
-             */
-            history?: number;
-            /**
-             * Format: int64
-             * @description Bytes, -1 is the account's limit.
-             */
-            max_value_size?: number;
-            /**
-             * Format: duration-go
-             * @description Life of the markers that expiry leaves; "0s" for none. A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            limit_marker_ttl?: string;
-            mirror?: components["schemas"]["StreamSource"];
-            sources?: components["schemas"]["StreamSource"][];
-            republish?: components["schemas"]["Republish"];
-        };
-        /** @description Merge patch; null takes a field back to its default. Data stays. */
-        KvBucketPatch: {
-            description?: string | null;
-            /** @enum {string|null} */
-            storage?: "file" | "memory" | null;
-            /**
-             * Format: int64
-             * @description 1, 3 or 5; without it the project's `default_replicas`. An explicit 1 holds whatever the project's `min_replicas` is; any other number below that is refused.
-             */
-            num_replicas?: number | null;
-            /**
-             * Format: int64
-             * @description Bytes, -1 is unlimited.
-             */
-            max_bytes?: number | null;
-            /**
-             * Format: duration-go
-             * @description "0s" keeps for ever. A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            ttl?: string | null;
-            compression?: boolean | null;
-            placement?: components["schemas"]["Placement"] | null;
-            metadata?: {
-                [key: string]: string | null;
-            } | null;
-            /** @description While true a deletion is refused, here with 409 deletion_protected and for NATS clients with a JetStream error. */
-            deletion_protection?: boolean;
-            /**
-             * Format: int64
-             * @description Values kept of each key.
-             */
-            history?: number | null;
-            /**
-             * Format: int64
-             * @description Bytes, -1 is the account's limit.
-             */
-            max_value_size?: number | null;
-            /**
-             * Format: duration-go
-             * @description Life of the markers that expiry leaves; "0s" for none. A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            limit_marker_ttl?: string | null;
-            /** @description Null promotes a mirror: it stops copying and takes writes. That needs the keys under the bucket's own name, so the mirror must have its origin's name or a subject transform. */
-            mirror?: components["schemas"]["StreamSource"] | null;
-            sources?: components["schemas"]["StreamSource"][] | null;
-            republish?: components["schemas"]["Republish"] | null;
-        };
-        ObjectBucket: {
-            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            account_id: string;
-            name: components["schemas"]["BucketName"];
-            stream_name: components["schemas"]["StreamName"];
-            description: string;
-            /** @enum {string} */
-            storage: "file" | "memory";
-            /**
-             * Format: int64
-             * @description 1, 3 or 5.
-             */
-            num_replicas: number;
-            /**
-             * Format: int64
-             * @description Bytes, -1 is unlimited.
-             */
-            max_bytes: number;
-            /**
-             * Format: duration-go
-             * @description "0s" keeps for ever. A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            ttl: string;
-            compression: boolean;
-            placement: components["schemas"]["Placement"] | null;
-            metadata: {
-                [key: string]: string;
-            };
-            /** @description While true a deletion is refused with 409 deletion_protected. */
-            deletion_protection: boolean;
-            sealed: boolean;
-            /**
-             * Format: int64
-             * @description Bytes.
-             */
-            bytes: number;
-            /** Format: date-time */
-            created_at: string;
-            cluster: components["schemas"]["ClusterInfo"] | null;
-            etag: components["schemas"]["ETag"];
-        };
-        ObjectBucketCreate: {
-            name: components["schemas"]["BucketName"];
-            description?: string;
-            /** @enum {string} */
-            storage?: "file" | "memory";
-            /**
-             * Format: int64
-             * @description 1, 3 or 5; without it the project's `default_replicas`. An explicit 1 holds whatever the project's `min_replicas` is; any other number below that is refused.
-             */
-            num_replicas?: number;
-            /**
-             * Format: int64
-             * @description Bytes, -1 is unlimited.
-             */
-            max_bytes?: number;
-            /**
-             * Format: duration-go
-             * @description "0s" keeps for ever. A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            ttl?: string;
-            compression?: boolean;
-            placement?: components["schemas"]["Placement"];
-            metadata?: {
-                [key: string]: string;
-            };
-            /** @description While true a deletion is refused, here with 409 deletion_protected and for NATS clients with a JetStream error. */
-            deletion_protection?: boolean;
-        };
-        /** @description Merge patch; null takes a field back to its default. Data stays. */
-        ObjectBucketPatch: {
-            description?: string | null;
-            /** @enum {string|null} */
-            storage?: "file" | "memory" | null;
-            /**
-             * Format: int64
-             * @description 1, 3 or 5; without it the project's `default_replicas`. An explicit 1 holds whatever the project's `min_replicas` is; any other number below that is refused.
-             */
-            num_replicas?: number | null;
-            /**
-             * Format: int64
-             * @description Bytes, -1 is unlimited.
-             */
-            max_bytes?: number | null;
-            /**
-             * Format: duration-go
-             * @description "0s" keeps for ever. A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            ttl?: string | null;
-            compression?: boolean | null;
-            placement?: components["schemas"]["Placement"] | null;
-            metadata?: {
-                [key: string]: string | null;
-            } | null;
-            /** @description While true a deletion is refused, here with 409 deletion_protected and for NATS clients with a JetStream error. */
-            deletion_protection?: boolean;
-        };
-        KvKey: {
-            key: string;
-            /**
-             * Format: uint64
-             * @description Values kept of this key, markers included.
-             */
-            revisions: string;
-        };
-        KvEntry: {
-            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
-            account_id: string;
-            bucket: components["schemas"]["BucketName"];
-            key: string;
-            /** Format: uint64 */
-            revision: string;
-            /**
-             * @description How `value` is written.
-             * @enum {string}
-             */
-            encoding: "utf8" | "base64";
-            value: string;
-            /**
-             * Format: int64
-             * @description Bytes.
-             */
-            size: number;
-            /** Format: date-time */
-            created_at: string;
-            etag: components["schemas"]["ETag"];
-        };
-        KvEntryPut: {
-            /** @description At most 512 KiB. */
-            value: string;
-            /**
-             * @default utf8
-             * @enum {string}
-             */
-            encoding: "utf8" | "base64";
-            /** @description Fails with already_exists when the key has a value. */
-            create_only?: boolean;
-            /**
-             * Format: uint64
-             * @description Fails with version_mismatch when the key's revision is another one; 0 means no value.
-             */
-            expected_revision?: string;
-        };
-        ObjectItem: {
-            name: string;
-            description: string | null;
-            /**
-             * Format: int64
-             * @description Bytes.
-             */
-            size: number;
-            /** Format: int64 */
-            chunks: number;
-            digest: string | null;
-            /** Format: date-time */
-            modified_at: string | null;
-            metadata: {
-                [key: string]: string;
-            };
-            link: {
-                bucket: string;
-                name: string | null;
-            } | null;
-        };
-        KvBucketPage: {
-            data: components["schemas"]["KvBucket"][];
-            page: components["schemas"]["Page"];
-        };
-        ObjectBucketPage: {
-            data: components["schemas"]["ObjectBucket"][];
-            page: components["schemas"]["Page"];
-        };
-        KvKeyPage: {
-            data: components["schemas"]["KvKey"][];
-            page: components["schemas"]["Page"];
-        };
-        ObjectItemPage: {
-            data: components["schemas"]["ObjectItem"][];
-            page: components["schemas"]["Page"];
-        };
         OperationStep: {
             name: string;
             /** @enum {string} */
@@ -5729,97 +3666,6 @@ export interface components {
         OperationPage: {
             data: components["schemas"]["Operation"][];
             page: components["schemas"]["Page"];
-        };
-        /** @description A node that carries a replica of a stream of the account. */
-        ClusterNode: {
-            name: string;
-            /** @description Value of its tag `az:…`; null where it has none, or was gone before it was first asked. */
-            zone: string | null;
-            /** @description Of its server; null when it did not answer. */
-            version: string | null;
-            /**
-             * @description `lagging`: a replica on it is behind. `gone`: leaders do not hear of it.
-             * @enum {string}
-             */
-            state: "serving" | "lagging" | "gone";
-            /**
-             * Format: int64
-             * @description Streams of the account that it leads.
-             */
-            leaders: number;
-            /**
-             * Format: int64
-             * @description Streams of the account that it has a replica of, those it leads included.
-             */
-            replicas: number;
-        };
-        /** @description Streams of the account that share replicas, and so live and fail together. */
-        ClusterGroup: {
-            /** @description Name of the Raft group; null for streams without one. */
-            name: string | null;
-            /**
-             * Format: int64
-             * @description Replicas there should be.
-             */
-            size: number;
-            /**
-             * Format: int64
-             * @description How many more replicas may be lost before writes stop: 0 when the next loss stops them, -1 once they have stopped, null for one replica alone that works.
-             */
-            margin: number | null;
-            cluster: components["schemas"]["ClusterInfo"] | null;
-            /** @description Names, in order. */
-            streams: string[];
-        };
-        /** @description Where the streams of an account live. Nothing of the cluster that carries no stream of the account is in it. */
-        Cluster: {
-            name: string | null;
-            /** @description In order of zone and name. */
-            nodes: components["schemas"]["ClusterNode"][];
-            /** @description Least margin first. */
-            groups: components["schemas"]["ClusterGroup"][];
-        };
-        PasswordResetRequest: {
-            email: components["schemas"]["Email"];
-        };
-        PasswordResetSent: {
-            email: string;
-        };
-        PasswordResetConfirm: {
-            /** @description From the link of the mail. */
-            token: string;
-            /**
-             * Format: password
-             * @description At least 12 characters.
-             */
-            password: string;
-        };
-        PasswordResetDone: {
-            /** Format: uri-reference */
-            login_url: string;
-        };
-        MeDelete: {
-            /** @description The own address, to confirm. */
-            email: string;
-        };
-        /** @description Stored messages that the change removes at once and for good. They are counted at the time of the dry run. */
-        Removal: {
-            /**
-             * Format: uint64
-             * @description "0" when nothing is removed.
-             */
-            messages: string;
-            /**
-             * Format: int64
-             * @description Bytes; estimated from the mean size of a message unless all or none go.
-             */
-            bytes: number;
-            /** @description False when `messages` is an estimate. */
-            exact: boolean;
-        };
-        /** @description In the dry run of an update of a stream, bucket or consumer, and of a consumer's deletion. A consumer's change removes messages only from a stream with interest retention. */
-        UpdateImpact: {
-            removes: components["schemas"]["Removal"];
         };
         /**
          * @description ISO 4217 code. Amounts are integers in its minor unit: 2900 USD is $29.00, 2900 JPY is ¥2,900.
@@ -6520,6 +4366,2043 @@ export interface components {
             action?: components["schemas"]["BudgetAction"] | null;
             recipients?: components["schemas"]["Email"][] | null;
         };
+        /** @description What a project's budget enforces. */
+        ProjectRestriction: {
+            project_id: string;
+            /**
+             * @description What the broker enforces; see `BudgetAction`.
+             * @enum {string}
+             */
+            restriction: "none" | "block_growth" | "stop_publish" | "stop_all";
+            /** @enum {string|null} */
+            reason: "payment_overdue" | "budget_exceeded" | "allowance_used" | "abuse" | "legal" | "other" | null;
+        };
+        /** @description The most that each account may do in a second on each node. */
+        PlanRateLimit: {
+            name: components["schemas"]["LimitName"];
+            /**
+             * Format: int64
+             * @description With overrides; -1 is unlimited.
+             */
+            allowed: number;
+            /**
+             * Format: int64
+             * @description What the plan alone allows.
+             */
+            plan_allowed: number;
+            /** Format: date-time */
+            override_expires_at: string | null;
+        };
+        /** @description The rates to which a spent budget slows each account down on each node. */
+        Throttle: {
+            /** @description Null for the whole organisation. */
+            project_id: string | null;
+            /** Format: int64 */
+            messages_per_second: number;
+            /** Format: int64 */
+            bytes_per_second: number;
+        };
+        /** @description 1 to 255 bytes of UTF-8 without white space and without . * > / \. Percent-encoded in a path; cannot be changed later. */
+        ConsumerName: string;
+        /**
+         * @description Makes a durable consumer unless `inactive_threshold` is given.
+         * @example {
+         *       "name": "billing-worker",
+         *       "ack_policy": "explicit",
+         *       "ack_wait": "30s",
+         *       "max_deliver": 5,
+         *       "filter_subjects": [
+         *         "orders.eu.>"
+         *       ]
+         *     }
+         */
+        ConsumerCreate: {
+            name: components["schemas"]["ConsumerName"];
+            description?: string;
+            /** @enum {string} */
+            deliver_policy?: "all" | "last" | "new" | "by_start_sequence" | "by_start_time" | "last_per_subject";
+            /** Format: uint64 */
+            opt_start_seq?: string;
+            /** Format: date-time */
+            opt_start_time?: string;
+            /** @enum {string} */
+            ack_policy?: "explicit" | "all" | "none" | "flow_control";
+            /**
+             * Format: duration-go
+             * @description A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            ack_wait?: string;
+            /**
+             * Format: int64
+             * @description -1 is unlimited.
+             */
+            max_deliver?: number;
+            backoff?: string[];
+            filter_subject?: string;
+            filter_subjects?: string[];
+            /** @enum {string} */
+            replay_policy?: "instant" | "original";
+            sample_freq?: string;
+            /**
+             * Format: int64
+             * @description -1 is unlimited.
+             */
+            max_ack_pending?: number;
+            /** Format: int64 */
+            max_waiting?: number;
+            /** Format: int64 */
+            max_batch?: number;
+            /**
+             * Format: duration-go
+             * @description A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            max_expires?: string;
+            /**
+             * Format: int64
+             * @description Bytes.
+             */
+            max_bytes?: number;
+            /**
+             * Format: duration-go
+             * @description A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            inactive_threshold?: string;
+            /**
+             * Format: int64
+             * @description 0: as the stream.
+             */
+            num_replicas?: number;
+            mem_storage?: boolean;
+            headers_only?: boolean;
+            deliver_subject?: string;
+            deliver_group?: string;
+            flow_control?: boolean;
+            /**
+             * Format: duration-go
+             * @description A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            idle_heartbeat?: string;
+            /** Format: int64 */
+            rate_limit_bps?: number;
+            priority_groups?: string[];
+            /** @enum {string} */
+            priority_policy?: "none" | "overflow" | "pinned_client" | "prioritized";
+            /**
+             * Format: duration-go
+             * @description A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            priority_timeout?: string;
+            /** Format: date-time */
+            pause_until?: string;
+            metadata?: {
+                [key: string]: string;
+            };
+            /** @description Messages that exhaust `max_deliver` or are terminated are stored by the stream that takes this subject. Kept as the metadata `penstock.dead_letter_subject`. */
+            dead_letter_subject?: string;
+            /**
+             * Format: int64
+             * @description At most one message for each value of this subject token (1 is the first) is in flight. Kept as the metadata `penstock.key_token`.
+             */
+            key_token?: number;
+        };
+        /** @description Merge patch: null takes a field back to the broker's default. A consumer has one filter setting: `filter_subject` or `filter_subjects` replaces whichever of the two it has, and null, "" or [] in either removes the filter unless the other one names a new filter. */
+        ConsumerPatch: {
+            description?: string | null;
+            /** @enum {string|null} */
+            deliver_policy?: "all" | "last" | "new" | "by_start_sequence" | "by_start_time" | "last_per_subject" | null;
+            /** Format: uint64 */
+            opt_start_seq?: string | null;
+            /** Format: date-time */
+            opt_start_time?: string | null;
+            /** @enum {string|null} */
+            ack_policy?: "explicit" | "all" | "none" | "flow_control" | null;
+            /**
+             * Format: duration-go
+             * @description A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            ack_wait?: string | null;
+            /**
+             * Format: int64
+             * @description -1 is unlimited.
+             */
+            max_deliver?: number | null;
+            backoff?: string[] | null;
+            filter_subject?: string | null;
+            filter_subjects?: string[] | null;
+            /** @enum {string|null} */
+            replay_policy?: "instant" | "original" | null;
+            sample_freq?: string | null;
+            /**
+             * Format: int64
+             * @description -1 is unlimited.
+             */
+            max_ack_pending?: number | null;
+            /** Format: int64 */
+            max_waiting?: number | null;
+            /** Format: int64 */
+            max_batch?: number | null;
+            /**
+             * Format: duration-go
+             * @description A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            max_expires?: string | null;
+            /**
+             * Format: int64
+             * @description Bytes.
+             */
+            max_bytes?: number | null;
+            /**
+             * Format: duration-go
+             * @description A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            inactive_threshold?: string | null;
+            /**
+             * Format: int64
+             * @description 0: as the stream.
+             */
+            num_replicas?: number | null;
+            mem_storage?: boolean | null;
+            headers_only?: boolean | null;
+            deliver_subject?: string | null;
+            deliver_group?: string | null;
+            flow_control?: boolean | null;
+            /**
+             * Format: duration-go
+             * @description A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            idle_heartbeat?: string | null;
+            /** Format: int64 */
+            rate_limit_bps?: number | null;
+            priority_groups?: string[] | null;
+            /** @enum {string|null} */
+            priority_policy?: "none" | "overflow" | "pinned_client" | "prioritized" | null;
+            /**
+             * Format: duration-go
+             * @description A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            priority_timeout?: string | null;
+            /** Format: date-time */
+            pause_until?: string | null;
+            metadata?: {
+                [key: string]: string | null;
+            } | null;
+            /** @description Messages that exhaust `max_deliver` or are terminated are stored by the stream that takes this subject. Kept as the metadata `penstock.dead_letter_subject`. */
+            dead_letter_subject?: string | null;
+            /**
+             * Format: int64
+             * @description At most one message for each value of this subject token (1 is the first) is in flight. Kept as the metadata `penstock.key_token`.
+             */
+            key_token?: number | null;
+        };
+        Consumer: {
+            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            account_id: string;
+            stream_name: components["schemas"]["StreamName"];
+            name: components["schemas"]["ConsumerName"];
+            /** @description Same as the name for a durable consumer. */
+            durable_name: string | null;
+            description?: string;
+            /** @enum {string} */
+            deliver_policy: "all" | "last" | "new" | "by_start_sequence" | "by_start_time" | "last_per_subject";
+            /** Format: uint64 */
+            opt_start_seq?: string;
+            /** Format: date-time */
+            opt_start_time?: string;
+            /** @enum {string} */
+            ack_policy: "explicit" | "all" | "none" | "flow_control";
+            /**
+             * Format: duration-go
+             * @description A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            ack_wait?: string;
+            /**
+             * Format: int64
+             * @description -1 is unlimited.
+             */
+            max_deliver?: number;
+            backoff?: string[];
+            filter_subject?: string;
+            filter_subjects?: string[];
+            /** @enum {string} */
+            replay_policy: "instant" | "original";
+            sample_freq?: string;
+            /**
+             * Format: int64
+             * @description -1 is unlimited.
+             */
+            max_ack_pending?: number;
+            /** Format: int64 */
+            max_waiting?: number;
+            /** Format: int64 */
+            max_batch?: number;
+            /**
+             * Format: duration-go
+             * @description A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            max_expires?: string;
+            /**
+             * Format: int64
+             * @description Bytes.
+             */
+            max_bytes?: number;
+            /**
+             * Format: duration-go
+             * @description A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            inactive_threshold?: string;
+            /**
+             * Format: int64
+             * @description 0: as the stream.
+             */
+            num_replicas?: number;
+            mem_storage?: boolean;
+            headers_only?: boolean;
+            deliver_subject?: string;
+            deliver_group?: string;
+            flow_control?: boolean;
+            /**
+             * Format: duration-go
+             * @description A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            idle_heartbeat?: string;
+            /** Format: int64 */
+            rate_limit_bps?: number;
+            priority_groups?: string[];
+            /** @enum {string} */
+            priority_policy?: "none" | "overflow" | "pinned_client" | "prioritized";
+            /**
+             * Format: duration-go
+             * @description A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            priority_timeout?: string;
+            /** Format: date-time */
+            pause_until?: string;
+            metadata?: {
+                [key: string]: string;
+            };
+            /** @enum {string} */
+            type: "pull" | "push";
+            /** Format: date-time */
+            created_at: string;
+            delivered: components["schemas"]["SequencePair"];
+            ack_floor: components["schemas"]["SequencePair"];
+            /** Format: uint64 */
+            num_pending: string;
+            /** Format: int64 */
+            num_ack_pending: number;
+            /** Format: int64 */
+            num_redelivered: number;
+            /** Format: int64 */
+            num_waiting: number;
+            paused: boolean;
+            /**
+             * Format: duration-go
+             * @description A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            pause_remaining: string | null;
+            push_bound: boolean;
+            cluster: components["schemas"]["ClusterInfo"] | null;
+            etag: components["schemas"]["ETag"];
+            /** @description Only with `include_status=true`. */
+            status?: components["schemas"]["ConsumerStatus"] | null;
+            /** @description Messages that exhaust `max_deliver` or are terminated are stored by the stream that takes this subject. Kept as the metadata `penstock.dead_letter_subject`. */
+            dead_letter_subject?: string;
+            /**
+             * Format: int64
+             * @description At most one message for each value of this subject token (1 is the first) is in flight. Kept as the metadata `penstock.key_token`.
+             */
+            key_token?: number;
+            priority_groups_state?: components["schemas"]["PriorityGroupState"][];
+        } & {
+            [key: string]: unknown;
+        };
+        ConsumerPage: {
+            data: components["schemas"]["Consumer"][];
+            page: components["schemas"]["Page"];
+        };
+        ConsumerDryRun: {
+            valid: boolean;
+            consumer: components["schemas"]["Consumer"];
+            changes: components["schemas"]["FieldChange"][];
+            impact?: components["schemas"]["UpdateImpact"];
+        };
+        ConsumerDeleteDryRun: {
+            affected: components["schemas"]["ConsumerAffected"];
+            impact?: components["schemas"]["UpdateImpact"];
+        };
+        ConsumerAffected: {
+            /** Format: uint64 */
+            num_pending: string;
+            /** Format: int64 */
+            num_ack_pending: number;
+            /** Format: int64 */
+            num_waiting: number;
+        };
+        PauseRequest: {
+            /** Format: date-time */
+            pause_until: string;
+        };
+        ResetRequest: {
+            /**
+             * Format: uint64
+             * @description Next stream sequence; without it the first one not acknowledged.
+             */
+            seq?: string;
+        };
+        UnpinRequest: {
+            group: string;
+        };
+        ConsumerStatus: {
+            /** @description Null, or `ack_window_full`, `keys_blocked`, `paused`, `nobody_pulling`, `filter_matches_nothing` or `dead_letter_refused`. New ones may be added. */
+            stall_reason: string | null;
+            stall_detail: string | null;
+            /** Format: uint64 */
+            acks: string;
+            /** Format: uint64 */
+            naks: string;
+            /** Format: uint64 */
+            terms: string;
+            /** Format: uint64 */
+            redeliveries: string;
+            /**
+             * Format: date-time
+             * @description The counts start again when the consumer gets a new leader.
+             */
+            counted_since: string | null;
+            ack_latency: components["schemas"]["AckLatency"];
+            dead_letters: components["schemas"]["DeadLetterCounts"] | null;
+            /** @description The running or last one. */
+            redrive: components["schemas"]["Redrive"] | null;
+        };
+        /** @description Delivered and not acknowledged. */
+        PendingMessage: {
+            /** Format: uint64 */
+            stream_seq: string;
+            /** Format: uint64 */
+            consumer_seq: string;
+            /** @description `in_flight`, `awaiting_redelivery`, `awaiting_dead_letter`, `awaiting_key` or `awaiting_delivery`. New ones may be added. */
+            state: string;
+            subject: string | null;
+            /** Format: int64 */
+            deliveries: number;
+            /** Format: date-time */
+            delivered_at: string | null;
+        };
+        PendingMessagePage: {
+            data: components["schemas"]["PendingMessage"][];
+            page: components["schemas"]["Page"];
+        };
+        /** @description A consumer that has a `dead_letter_subject`. */
+        DeadLetterConsumer: {
+            stream: components["schemas"]["StreamName"];
+            consumer: components["schemas"]["ConsumerName"];
+            subject: string;
+            /** @description Null when no stream takes the subject. */
+            dead_letter_stream: string | null;
+            /**
+             * Format: uint64
+             * @description Stored on the subject, including those of other consumers with the same subject.
+             */
+            messages: string | null;
+            /** Format: int64 */
+            max_deliver: number;
+            status: components["schemas"]["ConsumerStatus"] | null;
+        };
+        DeadLetterConsumerPage: {
+            data: components["schemas"]["DeadLetterConsumer"][];
+            page: components["schemas"]["Page"];
+        };
+        User: {
+            /** @example usr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            id: string;
+            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            account_id: string;
+            /** @example skg_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            signing_key_group_id: string;
+            signing_key_group_name: string;
+            name: components["schemas"]["UserName"];
+            /** @description No JWT is good or issued while true; those issued before are good again afterwards. */
+            disabled: boolean;
+            /**
+             * Format: duration-go
+             * @description Life of a JWT when an issue does not say; null is 2160h. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            jwt_ttl: string | null;
+            /** @description Such as `team:red`, for `{{tag(team)}}` in the group's template. They go into the next JWT. */
+            tags: string[];
+            /** @description The user's own rates, which hold beside the account's. They go into the next JWT. */
+            rate_limits: components["schemas"]["RateLimits"];
+            /** @enum {string} */
+            state: "active" | "disabled" | "revoked";
+            /** Format: int64 */
+            issuance_count: number;
+            /** Format: date-time */
+            last_issued_at: string | null;
+            /**
+             * Format: date-time
+             * @description Latest end of what was issued.
+             */
+            expires_at: string | null;
+            /** Format: date-time */
+            last_connected_at: string | null;
+            /** Format: date-time */
+            created_at: string;
+            /** Format: date-time */
+            updated_at: string;
+            etag: components["schemas"]["ETag"];
+        };
+        /**
+         * @description Unique in its account.
+         * @example first-app
+         */
+        UserName: string;
+        UserCreate: {
+            name: components["schemas"]["UserName"];
+            disabled?: boolean;
+            /**
+             * Format: duration-go
+             * @description A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            jwt_ttl?: string | null;
+            /** @description Such as `team:red`, for `{{tag(team)}}` in the group's template. They go into the next JWT. */
+            tags?: string[];
+            /** @description The user's own rates, which hold beside the account's. They go into the next JWT. */
+            rate_limits?: components["schemas"]["RateLimitsPatch"] | null;
+            /**
+             * @description Default: the account's group `default`.
+             * @example skg_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            signing_key_group_id?: string | null;
+        };
+        UserPage: {
+            data: components["schemas"]["User"][];
+            page: components["schemas"]["Page"];
+        };
+        Issuance: {
+            /** @example iss_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            id: string;
+            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            account_id: string;
+            /** @example usr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            user_id: string;
+            user_name: string;
+            /** @example skg_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            signing_key_group_id: string;
+            /** @description U… */
+            user_public_key: string | null;
+            jti: string | null;
+            /** @enum {string} */
+            state: "pending" | "active" | "expired" | "revoked" | "failed";
+            /** @enum {string} */
+            channel: "console" | "api";
+            /** @description Person who asked. */
+            issued_by: string;
+            /** Format: date-time */
+            issued_at: string;
+            /** Format: date-time */
+            expires_at: string | null;
+            /** Format: date-time */
+            revoked_at: string | null;
+            /**
+             * Format: date-time
+             * @description When a rotation revokes it.
+             */
+            revoke_at: string | null;
+            issue_key: string | null;
+            /** Format: date-time */
+            first_connected_at: string | null;
+            /** Format: date-time */
+            last_connected_at: string | null;
+        };
+        IssuancePage: {
+            data: components["schemas"]["Issuance"][];
+            page: components["schemas"]["Page"];
+        };
+        IssueRequest: {
+            /** @description Public user nkey (U…) whose seed stays with you. Left out: a key is made and its seed is in `creds`, once. */
+            public_key?: string | null;
+            /**
+             * Format: duration-go
+             * @description Default 2160h (90 d), 1m to 8760h. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            ttl?: string | null;
+            /** @description At most one JWT is issued for a user and this key, ever; later calls get its metadata with `code` secret_already_delivered. */
+            issue_key?: string;
+        };
+        /**
+         * @example {
+         *       "name": "first-app"
+         *     }
+         */
+        CredentialCreate: {
+            name: components["schemas"]["UserName"];
+            /**
+             * @description Default: the account's group `default`.
+             * @example skg_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            signing_key_group_id?: string | null;
+            /** @description The user's own rates, which hold beside the account's. */
+            rate_limits?: components["schemas"]["RateLimitsPatch"] | null;
+            /** @description Public user nkey (U…) whose seed stays with you. Left out: a key is made and its seed is in `creds`, once. */
+            public_key?: string | null;
+            /**
+             * Format: duration-go
+             * @description Default 2160h (90 d), 1m to 8760h. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            ttl?: string | null;
+        };
+        IssueResult: {
+            issuance: components["schemas"]["Issuance"];
+            /** @description The user's JWT. Null in a replay. */
+            jwt: string | null;
+            /** @description Whole text of a .creds file with the seed; only in this answer. Null when the key is yours, and in a replay. */
+            creds: string | null;
+            /**
+             * @description `secret_already_delivered` in a replay.
+             * @enum {string|null}
+             */
+            code: "secret_already_delivered" | null;
+        };
+        CredentialResult: {
+            user: components["schemas"]["User"];
+            issuance: components["schemas"]["Issuance"];
+            jwt: string | null;
+            /** @description Whole text of a .creds file with the seed; only in this answer. */
+            creds: string | null;
+            /** @enum {string|null} */
+            code: "secret_already_delivered" | null;
+        };
+        RevokeRequest: {
+            reason?: string | null;
+        };
+        /** @description Merge patch. A new name is in JWTs issued from then on. */
+        UserPatch: {
+            name?: components["schemas"]["UserName"];
+            disabled?: boolean;
+            /**
+             * Format: duration-go
+             * @description A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            jwt_ttl?: string | null;
+            /** @description Such as `team:red`, for `{{tag(team)}}` in the group's template. They go into the next JWT. */
+            tags?: string[];
+            /** @description The user's own rates, which hold beside the account's. They go into the next JWT. */
+            rate_limits?: components["schemas"]["RateLimitsPatch"] | null;
+        };
+        RotateCredentialRequest: {
+            /** @description Without it a key is made. */
+            public_key?: string;
+            /**
+             * Format: duration-go
+             * @description A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            ttl?: string;
+            /**
+             * Format: duration-go
+             * @description How long what was issued before stays good; default 0s, at most 720h. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            overlap?: string;
+            /** @description At most one JWT is issued for a user and this key, ever; later calls get its metadata with `code` secret_already_delivered. */
+            issue_key?: string;
+        };
+        Revocation: {
+            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            account_id: string;
+            /** @description A public user nkey, or * for all users. */
+            public_key: string;
+            /**
+             * Format: date-time
+             * @description JWTs issued until then are void.
+             */
+            before: string;
+            reason: string;
+            /** Format: date-time */
+            created_at: string;
+            /**
+             * Format: date-time
+             * @description Until then a JWT is known that would be good again without this revocation; null when none is.
+             */
+            valid_until: string | null;
+        };
+        RevocationCreate: {
+            /** @description A public user nkey, or * for all users. */
+            public_key: string;
+            /**
+             * Format: date-time
+             * @description Default: now. Not in the future.
+             */
+            before?: string;
+            reason?: string;
+        };
+        RevocationPage: {
+            data: components["schemas"]["Revocation"][];
+            page: components["schemas"]["Page"];
+        };
+        DeadLetterSetup: {
+            /** @description Default: the consumer's `dead_letter_subject`, else `dead.<stream>.<consumer>`. */
+            subject?: string;
+            /** @description Made, or given the subject, if no stream takes the subject. Default `DEAD_LETTERS`. */
+            dead_letter_stream?: components["schemas"]["StreamName"];
+            /**
+             * Format: int64
+             * @description Default: the consumer's, or 5 if that is unlimited.
+             */
+            max_deliver?: number;
+            /**
+             * Format: int64
+             * @description Of a stream that is made. When it is full, dead letters wait.
+             */
+            max_bytes?: number;
+        };
+        DeadLetterSetupResult: {
+            subject: string;
+            dead_letter_stream: components["schemas"]["StreamName"];
+            stream_created: boolean;
+            consumer: components["schemas"]["Consumer"];
+        };
+        /** @description Exactly one of `sequences` and `all`. */
+        RedriveRequest: {
+            /** @description Sequences in the dead-letter stream. */
+            sequences?: string[];
+            /** @description All of this consumer's dead letters. */
+            all?: boolean;
+            /**
+             * Format: int64
+             * @description Messages a second; without it as fast as they are taken.
+             */
+            rate?: number;
+            /** @description Publishes them there instead of giving them to this consumer; needs `messages:write`. */
+            subject?: string;
+        };
+        DeadLetter: {
+            dead_letter_stream: components["schemas"]["StreamName"];
+            /**
+             * Format: uint64
+             * @description In the dead-letter stream.
+             */
+            seq: string;
+            /**
+             * Format: date-time
+             * @description When it was stored there.
+             */
+            time: string;
+            dead_letter_subject: string;
+            /** @description `max_deliver` or `terminated`. */
+            reason: string;
+            /** @description The client's reason for terminating it. */
+            detail: string | null;
+            /** Format: int64 */
+            deliveries: number;
+            /** @description Where it came from. */
+            stream: string;
+            consumer: string;
+            /** @description Its original subject. */
+            subject: string;
+            /**
+             * Format: uint64
+             * @description Its original sequence.
+             */
+            stream_seq: string;
+            /** @description Without `Penstock-Dead-*`. */
+            headers: {
+                [key: string]: string[];
+            };
+            /**
+             * Format: int64
+             * @description Payload bytes, whole.
+             */
+            size: number;
+            payload: components["schemas"]["Payload"];
+        };
+        DeadLetterPage: {
+            data: components["schemas"]["DeadLetter"][];
+            page: components["schemas"]["Page"];
+        };
+        /** @description Exactly one of `sequences` and `all`. Messages that are no dead letters, or do not match `stream` and `consumer`, are left alone. */
+        DiscardRequest: {
+            dead_letter_stream: components["schemas"]["StreamName"];
+            /** @description Sequences in the dead-letter stream. */
+            sequences?: string[];
+            all?: boolean;
+            /** @description Only those from this stream. */
+            stream?: string;
+            /** @description Only those of this consumer. */
+            consumer?: string;
+            /**
+             * Format: uint64
+             * @description With `all`: the `next_seq` of the call before.
+             */
+            start_seq?: string;
+        };
+        DiscardResult: {
+            /** Format: uint64 */
+            discarded: string;
+            /**
+             * Format: uint64
+             * @description One call looks at 1000 messages. Unless this is null, call again with it as `start_seq`.
+             */
+            next_seq: string | null;
+        };
+        /** @description What users of the group may do. Subject lists left empty allow everything in the account; `$SYS` requests are refused but for the information of the client itself and the connections of its account. */
+        ScopeTemplate: {
+            publish?: components["schemas"]["SubjectPermission"];
+            subscribe?: components["schemas"]["SubjectPermission"];
+            responses?: components["schemas"]["ResponsePermission"] | null;
+            /**
+             * Format: int64
+             * @description -1 is unlimited.
+             */
+            subscriptions?: number;
+            /**
+             * Format: int64
+             * @description -1 is the account's limit.
+             */
+            payload_bytes?: number;
+            /**
+             * Format: int64
+             * @description -1 is unlimited.
+             */
+            data_bytes?: number;
+            /** @description Empty: all. */
+            connection_types?: ("STANDARD" | "WEBSOCKET" | "LEAFNODE" | "MQTT" | "IN_PROCESS")[];
+            /** @description Empty: from anywhere. */
+            source_cidrs?: string[];
+            bearer?: boolean;
+        };
+        SigningKeyGroup: {
+            /** @example skg_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            id: string;
+            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            account_id: string;
+            name: components["schemas"]["Slug"];
+            description: string;
+            template: components["schemas"]["ScopeTemplate"];
+            /** @description Current signing key (A…). */
+            public_key: string | null;
+            /** Format: int64 */
+            version: number | null;
+            /** Format: int64 */
+            user_count: number;
+            sync: components["schemas"]["Sync"];
+            /** Format: date-time */
+            created_at: string;
+            /** Format: date-time */
+            updated_at: string;
+            etag: components["schemas"]["ETag"];
+        };
+        /**
+         * @example {
+         *       "name": "workers",
+         *       "description": "Order workers",
+         *       "template": {
+         *         "publish": {
+         *           "allow": [
+         *             "orders.done.>"
+         *           ],
+         *           "deny": []
+         *         },
+         *         "subscribe": {
+         *           "allow": [
+         *             "orders.>",
+         *             "_INBOX.>"
+         *           ],
+         *           "deny": []
+         *         }
+         *       }
+         *     }
+         */
+        SigningKeyGroupCreate: {
+            name: components["schemas"]["Slug"];
+            description?: string;
+            template?: components["schemas"]["ScopeTemplate"];
+        };
+        SigningKeyGroupPatch: {
+            name?: components["schemas"]["Slug"];
+            description?: string;
+            template?: components["schemas"]["ScopeTemplate"];
+        };
+        SigningKeyGroupPage: {
+            data: components["schemas"]["SigningKeyGroup"][];
+            page: components["schemas"]["Page"];
+        };
+        RotateKeyRequest: {
+            /**
+             * Format: duration-go
+             * @description How long JWTs signed with the previous key stay good; default 72h, at most 8760h. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            overlap?: string;
+        };
+        KvBucket: {
+            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            account_id: string;
+            name: components["schemas"]["BucketName"];
+            stream_name: components["schemas"]["StreamName"];
+            description: string;
+            /** @enum {string} */
+            storage: "file" | "memory";
+            /**
+             * Format: int64
+             * @description 1, 3 or 5.
+             */
+            num_replicas: number;
+            /**
+             * Format: int64
+             * @description Bytes, -1 is unlimited.
+             */
+            max_bytes: number;
+            /**
+             * Format: duration-go
+             * @description "0s" keeps for ever. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            ttl: string;
+            compression: boolean;
+            placement: components["schemas"]["Placement"] | null;
+            metadata: {
+                [key: string]: string;
+            };
+            /** @description While true a deletion is refused with 409 deletion_protected. */
+            deletion_protection: boolean;
+            /**
+             * Format: int64
+             * @description Values kept of each key.
+             */
+            history: number;
+            /**
+             * Format: int64
+             * @description Bytes, -1 is the account's limit.
+             */
+            max_value_size: number;
+            /**
+             * Format: duration-go
+             * @description Life of the markers that expiry leaves; "0s" for none. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            limit_marker_ttl: string;
+            mirror: components["schemas"]["StreamSource"] | null;
+            sources: components["schemas"]["StreamSource"][];
+            republish: components["schemas"]["Republish"] | null;
+            /**
+             * Format: int64
+             * @description Values stored, history and markers included.
+             */
+            values: number;
+            /**
+             * Format: int64
+             * @description Bytes.
+             */
+            bytes: number;
+            /** Format: date-time */
+            created_at: string;
+            cluster: components["schemas"]["ClusterInfo"] | null;
+            etag: components["schemas"]["ETag"];
+            /** @description Only with `include_status=true`. */
+            status?: components["schemas"]["StreamStatus"] | null;
+        };
+        /** @description Storage, compression aside, takes effect at once; `storage` and `mirror` are fixed later. */
+        KvBucketCreate: {
+            name: components["schemas"]["BucketName"];
+            description?: string;
+            /** @enum {string} */
+            storage?: "file" | "memory";
+            /**
+             * Format: int64
+             * @description 1, 3 or 5; without it the project's `default_replicas`. An explicit 1 holds whatever the project's `min_replicas` is; any other number below that is refused.
+             */
+            num_replicas?: number;
+            /**
+             * Format: int64
+             * @description Bytes, -1 is unlimited.
+             */
+            max_bytes?: number;
+            /**
+             * Format: duration-go
+             * @description "0s" keeps for ever. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            ttl?: string;
+            compression?: boolean;
+            placement?: components["schemas"]["Placement"];
+            metadata?: {
+                [key: string]: string;
+            };
+            /** @description While true a deletion is refused, here with 409 deletion_protected and for NATS clients with a JetStream error. */
+            deletion_protection?: boolean;
+            /**
+             * Format: int64
+             * @description Values kept of each key.
+             */
+            history?: number;
+            /**
+             * Format: int64
+             * @description Bytes, -1 is the account's limit.
+             */
+            max_value_size?: number;
+            /**
+             * Format: duration-go
+             * @description Life of the markers that expiry leaves; "0s" for none. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            limit_marker_ttl?: string;
+            mirror?: components["schemas"]["StreamSource"];
+            sources?: components["schemas"]["StreamSource"][];
+            republish?: components["schemas"]["Republish"];
+        };
+        /** @description Merge patch; null takes a field back to its default. Data stays. */
+        KvBucketPatch: {
+            description?: string | null;
+            /** @enum {string|null} */
+            storage?: "file" | "memory" | null;
+            /**
+             * Format: int64
+             * @description 1, 3 or 5; without it the project's `default_replicas`. An explicit 1 holds whatever the project's `min_replicas` is; any other number below that is refused.
+             */
+            num_replicas?: number | null;
+            /**
+             * Format: int64
+             * @description Bytes, -1 is unlimited.
+             */
+            max_bytes?: number | null;
+            /**
+             * Format: duration-go
+             * @description "0s" keeps for ever. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            ttl?: string | null;
+            compression?: boolean | null;
+            placement?: components["schemas"]["Placement"] | null;
+            metadata?: {
+                [key: string]: string | null;
+            } | null;
+            /** @description While true a deletion is refused, here with 409 deletion_protected and for NATS clients with a JetStream error. */
+            deletion_protection?: boolean;
+            /**
+             * Format: int64
+             * @description Values kept of each key.
+             */
+            history?: number | null;
+            /**
+             * Format: int64
+             * @description Bytes, -1 is the account's limit.
+             */
+            max_value_size?: number | null;
+            /**
+             * Format: duration-go
+             * @description Life of the markers that expiry leaves; "0s" for none. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            limit_marker_ttl?: string | null;
+            /** @description Null promotes a mirror: it stops copying and takes writes. That needs the keys under the bucket's own name, so the mirror must have its origin's name or a subject transform. */
+            mirror?: components["schemas"]["StreamSource"] | null;
+            sources?: components["schemas"]["StreamSource"][] | null;
+            republish?: components["schemas"]["Republish"] | null;
+        };
+        KvKey: {
+            key: string;
+            /**
+             * Format: uint64
+             * @description Values kept of this key, markers included.
+             */
+            revisions: string;
+        };
+        KvEntry: {
+            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            account_id: string;
+            bucket: components["schemas"]["BucketName"];
+            key: string;
+            /** Format: uint64 */
+            revision: string;
+            /**
+             * @description How `value` is written.
+             * @enum {string}
+             */
+            encoding: "utf8" | "base64";
+            value: string;
+            /**
+             * Format: int64
+             * @description Bytes.
+             */
+            size: number;
+            /** Format: date-time */
+            created_at: string;
+            etag: components["schemas"]["ETag"];
+        };
+        KvEntryPut: {
+            /** @description At most 512 KiB. */
+            value: string;
+            /**
+             * @default utf8
+             * @enum {string}
+             */
+            encoding: "utf8" | "base64";
+            /** @description Fails with already_exists when the key has a value. */
+            create_only?: boolean;
+            /**
+             * Format: uint64
+             * @description Fails with version_mismatch when the key's revision is another one; 0 means no value.
+             */
+            expected_revision?: string;
+        };
+        KvBucketPage: {
+            data: components["schemas"]["KvBucket"][];
+            page: components["schemas"]["Page"];
+        };
+        KvKeyPage: {
+            data: components["schemas"]["KvKey"][];
+            page: components["schemas"]["Page"];
+        };
+        Payload: {
+            /** @enum {string} */
+            encoding: "utf8" | "base64";
+            data: string;
+            truncated: boolean;
+        };
+        Message: {
+            /** Format: uint64 */
+            seq: string;
+            /** Format: date-time */
+            time: string;
+            subject: string;
+            headers: {
+                [key: string]: string[];
+            };
+            /**
+             * Format: int64
+             * @description Payload bytes, whole.
+             */
+            size: number;
+            payload: components["schemas"]["Payload"];
+        };
+        MessagePage: {
+            data: components["schemas"]["Message"][];
+            page: components["schemas"]["Page"];
+        };
+        ObjectBucket: {
+            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            account_id: string;
+            name: components["schemas"]["BucketName"];
+            stream_name: components["schemas"]["StreamName"];
+            description: string;
+            /** @enum {string} */
+            storage: "file" | "memory";
+            /**
+             * Format: int64
+             * @description 1, 3 or 5.
+             */
+            num_replicas: number;
+            /**
+             * Format: int64
+             * @description Bytes, -1 is unlimited.
+             */
+            max_bytes: number;
+            /**
+             * Format: duration-go
+             * @description "0s" keeps for ever. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            ttl: string;
+            compression: boolean;
+            placement: components["schemas"]["Placement"] | null;
+            metadata: {
+                [key: string]: string;
+            };
+            /** @description While true a deletion is refused with 409 deletion_protected. */
+            deletion_protection: boolean;
+            sealed: boolean;
+            /**
+             * Format: int64
+             * @description Bytes.
+             */
+            bytes: number;
+            /** Format: date-time */
+            created_at: string;
+            cluster: components["schemas"]["ClusterInfo"] | null;
+            etag: components["schemas"]["ETag"];
+        };
+        ObjectBucketCreate: {
+            name: components["schemas"]["BucketName"];
+            description?: string;
+            /** @enum {string} */
+            storage?: "file" | "memory";
+            /**
+             * Format: int64
+             * @description 1, 3 or 5; without it the project's `default_replicas`. An explicit 1 holds whatever the project's `min_replicas` is; any other number below that is refused.
+             */
+            num_replicas?: number;
+            /**
+             * Format: int64
+             * @description Bytes, -1 is unlimited.
+             */
+            max_bytes?: number;
+            /**
+             * Format: duration-go
+             * @description "0s" keeps for ever. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            ttl?: string;
+            compression?: boolean;
+            placement?: components["schemas"]["Placement"];
+            metadata?: {
+                [key: string]: string;
+            };
+            /** @description While true a deletion is refused, here with 409 deletion_protected and for NATS clients with a JetStream error. */
+            deletion_protection?: boolean;
+        };
+        /** @description Merge patch; null takes a field back to its default. Data stays. */
+        ObjectBucketPatch: {
+            description?: string | null;
+            /** @enum {string|null} */
+            storage?: "file" | "memory" | null;
+            /**
+             * Format: int64
+             * @description 1, 3 or 5; without it the project's `default_replicas`. An explicit 1 holds whatever the project's `min_replicas` is; any other number below that is refused.
+             */
+            num_replicas?: number | null;
+            /**
+             * Format: int64
+             * @description Bytes, -1 is unlimited.
+             */
+            max_bytes?: number | null;
+            /**
+             * Format: duration-go
+             * @description "0s" keeps for ever. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            ttl?: string | null;
+            compression?: boolean | null;
+            placement?: components["schemas"]["Placement"] | null;
+            metadata?: {
+                [key: string]: string | null;
+            } | null;
+            /** @description While true a deletion is refused, here with 409 deletion_protected and for NATS clients with a JetStream error. */
+            deletion_protection?: boolean;
+        };
+        ObjectItem: {
+            name: string;
+            description: string | null;
+            /**
+             * Format: int64
+             * @description Bytes.
+             */
+            size: number;
+            /** Format: int64 */
+            chunks: number;
+            digest: string | null;
+            /** Format: date-time */
+            modified_at: string | null;
+            metadata: {
+                [key: string]: string;
+            };
+            link: {
+                bucket: string;
+                name: string | null;
+            } | null;
+        };
+        ObjectBucketPage: {
+            data: components["schemas"]["ObjectBucket"][];
+            page: components["schemas"]["Page"];
+        };
+        ObjectItemPage: {
+            data: components["schemas"]["ObjectItem"][];
+            page: components["schemas"]["Page"];
+        };
+        Organization: {
+            /** @example org_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            id: string;
+            name: string;
+            /** @enum {string} */
+            state: "active" | "suspended" | "closed";
+            /** @description Strongest role in the whole organisation; null when there are roles in projects only. */
+            role: components["schemas"]["Role"] | null;
+            /** Format: date-time */
+            created_at: string;
+            /** Format: date-time */
+            updated_at: string;
+            etag: components["schemas"]["ETag"];
+        };
+        OrganizationPatch: {
+            name?: string;
+        };
+        OrganizationCreate: {
+            name: string;
+        };
+        OrganizationPage: {
+            data: components["schemas"]["Organization"][];
+            page: components["schemas"]["Page"];
+        };
+        AuditActor: {
+            /**
+             * @description `client` is a NATS client: `id` is the public key of its credential, `name` the name of the credential's user.
+             * @enum {string}
+             */
+            kind: "user" | "service_account" | "system" | "client";
+            id: string;
+            name: string;
+            /** @description The API token that was used; never the token itself. */
+            token_id: string | null;
+        };
+        AuditEvent: {
+            /** @example evt_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            id: string;
+            /** Format: date-time */
+            time: string;
+            actor: components["schemas"]["AuditActor"];
+            /**
+             * @example credential.issued
+             * @example stream.created
+             */
+            action: string;
+            /** @description Path of the object. */
+            resource: string;
+            /** @enum {string} */
+            result: "success" | "failure";
+            ip: string | null;
+            user_agent: string | null;
+            request_id: string | null;
+            details: {
+                [key: string]: unknown;
+            };
+            /** @description Hex SHA-256 over the previous event's hash and this event. */
+            hash: string;
+        };
+        AuditEventPage: {
+            data: components["schemas"]["AuditEvent"][];
+            page: components["schemas"]["Page"];
+        };
+        Project: {
+            /** @example proj_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            id: string;
+            /** @example org_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            organization_id: string;
+            name: components["schemas"]["Slug"];
+            description: string;
+            /**
+             * @description In a production project accounts, streams and buckets are protected from deletion unless said otherwise.
+             * @enum {string}
+             */
+            environment: "development" | "production";
+            /** @description While true a deletion is refused with 409 deletion_protected. */
+            deletion_protection: boolean;
+            /** Format: date-time */
+            created_at: string;
+            /** Format: date-time */
+            updated_at: string;
+            /** Format: int64 */
+            account_count: number;
+            /** @description Replicas of a new stream or bucket in its accounts when the creator names no number, over this API or from a client: 3 in a production project where the service has three zones, otherwise 1, and never less than `min_replicas`. */
+            default_replicas: number;
+            etag: components["schemas"]["ETag"];
+            /** @description Fewest replicas of a new stream or bucket in its accounts. The broker raises a lower number from a NATS client. One replica stays possible with an explicit `num_replicas: 1` in this API, or with stream metadata `penstock.single_replica: "true"`. Existing streams keep their replicas. At most as many as the service has zones. */
+            min_replicas: number;
+            /** @description Most replicas that the service places, one in each of its zones. */
+            max_replicas: number;
+        };
+        ProjectCreate: {
+            name: components["schemas"]["Slug"];
+            description?: string;
+            /**
+             * @description In a production project accounts, streams and buckets are protected from deletion unless said otherwise.
+             * @enum {string}
+             */
+            environment?: "development" | "production";
+            /** @description While true a deletion is refused with 409 deletion_protected. */
+            deletion_protection?: boolean;
+            /** @description Fewest replicas of a new stream or bucket in its accounts. The broker raises a lower number from a NATS client. One replica stays possible with an explicit `num_replicas: 1` in this API, or with stream metadata `penstock.single_replica: "true"`. Existing streams keep their replicas. At most as many as the service has zones. 1 when left out. */
+            min_replicas?: number;
+        };
+        ProjectPatch: {
+            name?: components["schemas"]["Slug"];
+            description?: string;
+            /**
+             * @description In a production project accounts, streams and buckets are protected from deletion unless said otherwise.
+             * @enum {string}
+             */
+            environment?: "development" | "production";
+            /** @description While true a deletion is refused with 409 deletion_protected. */
+            deletion_protection?: boolean;
+            /** @description Fewest replicas of a new stream or bucket in its accounts. The broker raises a lower number from a NATS client. One replica stays possible with an explicit `num_replicas: 1` in this API, or with stream metadata `penstock.single_replica: "true"`. Existing streams keep their replicas. At most as many as the service has zones. */
+            min_replicas?: number;
+        };
+        ProjectPage: {
+            data: components["schemas"]["Project"][];
+            page: components["schemas"]["Page"];
+        };
+        /** @description A message that makes the stream store others at given times. */
+        Schedule: {
+            /** @description A subject has one schedule. */
+            subject: string;
+            /** Format: uint64 */
+            seq: string;
+            pattern: string;
+            time_zone: string | null;
+            target: string;
+            source: string | null;
+            ttl: string | null;
+            rollup: boolean;
+            /**
+             * Format: date-time
+             * @description Null when it is not known.
+             */
+            next_at: string | null;
+            /** Format: date-time */
+            created_at: string;
+            /** @description Without those that define the schedule. */
+            headers: {
+                [key: string]: string[];
+            };
+            /**
+             * Format: int64
+             * @description Payload bytes, whole.
+             */
+            size: number;
+            payload: components["schemas"]["Payload"];
+        };
+        SchedulePage: {
+            data: components["schemas"]["Schedule"][];
+            page: components["schemas"]["Page"];
+        };
+        ScheduleCreate: {
+            /** @description A subject of the stream, without wildcards. */
+            subject: string;
+            /** @description `@at 2027-01-01T09:00:00Z`, `@every 5m`, `@hourly` and the like, or cron with six fields, seconds first. */
+            pattern: string;
+            /** @description Another subject of the stream, which gets the messages. */
+            target: string;
+            /** @description An IANA name, for cron. */
+            time_zone?: string;
+            /** @description Copies the last message of this subject instead of `payload`. */
+            source?: string;
+            /**
+             * Format: duration-go
+             * @description Life of each message; needs `allow_msg_ttl`.
+             * @example 72h
+             */
+            ttl?: string;
+            /** @description Each message replaces the earlier ones on `target`. */
+            rollup?: boolean;
+            /** @description At most 64; none that begins with `Nats-`. */
+            headers?: {
+                [key: string]: string;
+            };
+            payload?: string;
+            /** @enum {string} */
+            encoding?: "utf8" | "base64";
+            /** @description Replaces a schedule on the subject; without it that is 409. */
+            replace?: boolean;
+        };
+        Counter: {
+            subject: string;
+            /** @description A whole number of any size. */
+            value: string;
+            /** Format: uint64 */
+            seq: string;
+            /** Format: date-time */
+            updated_at: string;
+        };
+        CounterPage: {
+            data: components["schemas"]["Counter"][];
+            page: components["schemas"]["Page"];
+        };
+        CounterAdd: {
+            /** @description A subject of the stream, without wildcards. */
+            subject: string;
+            /** @description Such as "5" or "-1"; at most 1000 digits. */
+            increment: string;
+        };
+        MeUser: {
+            /**
+             * @description The person.
+             * @example usrp_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            id: string;
+            /** Format: email */
+            email: string;
+            name: string;
+        };
+        Membership: {
+            /** @example org_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            id: string;
+            name: string;
+            /** @description Strongest role in the whole organisation; null when there are roles in projects only. */
+            role: components["schemas"]["Role"] | null;
+        };
+        BootstrapStep: {
+            /** @enum {string} */
+            name: "organization" | "project" | "account" | "signing_key_group" | "broker_sync";
+            /** @enum {string} */
+            state: "pending" | "running" | "succeeded" | "failed";
+            /** @description Code of the last failure. */
+            error: string | null;
+        };
+        /** @description What the first sign-in sets up. `failed` is retried by itself; the ids appear as their steps succeed. */
+        Bootstrap: {
+            /** @enum {string} */
+            state: "running" | "ready" | "failed";
+            steps: components["schemas"]["BootstrapStep"][];
+            /** @example org_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            organization_id: string | null;
+            /** @example proj_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            project_id: string | null;
+            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            account_id: string | null;
+            /** @example skg_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            signing_key_group_id: string | null;
+        };
+        MeOnboarding: {
+            bootstrap: components["schemas"]["Bootstrap"];
+        };
+        Me: {
+            user: components["schemas"]["MeUser"];
+            organizations: components["schemas"]["Membership"][];
+            /** @description To be sent back as X-CSRF-Token on each call that changes something. */
+            csrf_token: string;
+            onboarding: components["schemas"]["MeOnboarding"];
+            /** @description Whether the session may use `/v1/staff`. */
+            staff: boolean;
+        };
+        LogoutResult: {
+            /**
+             * @description Where to send the browser now.
+             * @example /
+             */
+            redirect: string;
+        };
+        MeDelete: {
+            /** @description The own address, to confirm. */
+            email: string;
+        };
+        ServiceLatency: {
+            /**
+             * Format: int64
+             * @description Percent; 0 only for requests that ask by header.
+             */
+            sampling: number;
+            /** @description Where the reports go. */
+            subject: string;
+        };
+        Export: {
+            /** @example exp_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            id: string;
+            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            account_id: string;
+            name: components["schemas"]["Slug"];
+            /** @description May have wildcards. */
+            subject: string;
+            /** @enum {string} */
+            type: "stream" | "service";
+            description: string;
+            /**
+             * @description For services.
+             * @enum {string|null}
+             */
+            response_type: "singleton" | "stream" | "chunked" | null;
+            /** @description Whether importers need a share; default true. Without it every account of this Penstock that knows the account's key and the subject can import. */
+            token_required: boolean;
+            /**
+             * Format: int64
+             * @description Which token of the subject, from 1, is the importer's public key; 0 for none.
+             */
+            account_token_position: number;
+            service_latency: components["schemas"]["ServiceLatency"] | null;
+            /** @description Whether message traces go on into the account (services). */
+            allow_trace: boolean;
+            advertise: boolean;
+            /** Format: int64 */
+            share_count: number;
+            sync: components["schemas"]["Sync"];
+            /** Format: date-time */
+            created_at: string;
+            /** Format: date-time */
+            updated_at: string;
+            etag: components["schemas"]["ETag"];
+        };
+        ExportCreate: {
+            name: components["schemas"]["Slug"];
+            /** @description May have wildcards. */
+            subject: string;
+            /** @enum {string} */
+            type: "stream" | "service";
+            description?: string;
+            /**
+             * @description For services.
+             * @enum {string|null}
+             */
+            response_type?: "singleton" | "stream" | "chunked" | null;
+            /** @description Whether importers need a share; default true. Without it every account of this Penstock that knows the account's key and the subject can import. */
+            token_required?: boolean;
+            /**
+             * Format: int64
+             * @description Which token of the subject, from 1, is the importer's public key; 0 for none.
+             */
+            account_token_position?: number;
+            service_latency?: components["schemas"]["ServiceLatency"] | null;
+            /** @description Whether message traces go on into the account (services). */
+            allow_trace?: boolean;
+            advertise?: boolean;
+        };
+        /** @description Merge patch. Importers of a subject that is no longer there get nothing. */
+        ExportPatch: {
+            name?: components["schemas"]["Slug"];
+            /** @description May have wildcards. */
+            subject?: string;
+            description?: string;
+            /**
+             * @description For services.
+             * @enum {string|null}
+             */
+            response_type?: "singleton" | "stream" | "chunked" | null;
+            /** @description Whether importers need a share; default true. Without it every account of this Penstock that knows the account's key and the subject can import. */
+            token_required?: boolean;
+            /**
+             * Format: int64
+             * @description Which token of the subject, from 1, is the importer's public key; 0 for none.
+             */
+            account_token_position?: number;
+            service_latency?: components["schemas"]["ServiceLatency"] | null;
+            /** @description Whether message traces go on into the account (services). */
+            allow_trace?: boolean;
+            advertise?: boolean;
+        };
+        Share: {
+            /** @example shr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            id: string;
+            /** @example exp_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            export_id: string;
+            /**
+             * @description The exporter.
+             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            account_id: string;
+            /**
+             * @description Null when it belongs to another organisation.
+             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            target_account_id: string | null;
+            /** @description A public account nkey (A…). */
+            target_public_key: string;
+            /**
+             * @description `offered` waits for the target; `accepted` can be imported.
+             * @enum {string}
+             */
+            state: "offered" | "accepted" | "declined" | "revoked";
+            /**
+             * Format: duration-go
+             * @description Life of the activation from its creation, in whole seconds; null without end.
+             * @example 72h
+             */
+            expires_in?: string | null;
+            /**
+             * Format: date-time
+             * @description End of the activation; null without end.
+             */
+            expires_at: string | null;
+            /** Format: date-time */
+            decided_at: string | null;
+            /** Format: date-time */
+            created_at: string;
+            /** Format: date-time */
+            updated_at: string;
+            etag: components["schemas"]["ETag"];
+        };
+        /** @description Exactly one of `target_account_id` and `target_public_key`. */
+        ShareCreate: {
+            /**
+             * @description An account of the same organisation.
+             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            target_account_id?: string;
+            /** @description An account of any organisation. */
+            target_public_key?: string;
+            /** @description Accepts in the target's name; only within the organisation, default true there. */
+            auto_accept?: boolean;
+            /**
+             * Format: duration-go
+             * @description Life of the activation; without it, no end. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            expires_in?: string;
+        };
+        /** @description A share as its target sees it: what is offered, and by whom. */
+        Offer: {
+            /** @example shr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            share_id: string;
+            /**
+             * @description The own account it is offered to.
+             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            account_id: string;
+            /**
+             * @description Null when it belongs to another organisation.
+             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            exporter_account_id: string | null;
+            /** @description A public account nkey (A…). */
+            exporter_public_key: string;
+            /** @description The exporter's organisation and account as they were called when it made the offer. Anybody can choose any name; only the key proves who offers. Null for older offers. */
+            exporter_name?: string | null;
+            name: components["schemas"]["Slug"];
+            subject: string;
+            /** @enum {string} */
+            type: "stream" | "service";
+            description: string;
+            /**
+             * @description For services.
+             * @enum {string|null}
+             */
+            response_type: "singleton" | "stream" | "chunked" | null;
+            /** Format: int64 */
+            account_token_position: number;
+            /** @enum {string} */
+            state: "offered" | "accepted" | "declined" | "revoked";
+            /** Format: date-time */
+            expires_at: string | null;
+            /** Format: int64 */
+            import_count: number;
+            /** Format: date-time */
+            created_at: string;
+            /** Format: date-time */
+            updated_at: string;
+            etag: components["schemas"]["ETag"];
+        };
+        Import: {
+            /** @example imp_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            id: string;
+            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            account_id: string;
+            name: components["schemas"]["Slug"];
+            /** @description The exporter's subject, or a part of it. */
+            subject: string;
+            /** @enum {string} */
+            type: "stream" | "service";
+            /** @description The subject here; null for the same. $1 and * refer to wildcards of `subject`. */
+            local_subject: string | null;
+            /** @description Whether the service sees who asks. */
+            share_connection_info: boolean;
+            /** @description Whether message traces come in (streams). */
+            allow_trace: boolean;
+            /**
+             * @description Null when it belongs to another organisation.
+             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            remote_account_id: string | null;
+            /** @description A public account nkey (A…). */
+            remote_public_key: string;
+            /** @example shr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            share_id: string | null;
+            /**
+             * @description Where the leave to import comes from.
+             * @enum {string}
+             */
+            activation: "none" | "share" | "own_token";
+            /**
+             * @description `pending`: the share is not accepted. `revoked`: it was taken back. `broken`: the export is gone.
+             * @enum {string}
+             */
+            state: "active" | "pending" | "revoked" | "broken";
+            /**
+             * Format: date-time
+             * @description End of the activation.
+             */
+            expires_at: string | null;
+            sync: components["schemas"]["Sync"];
+            /** Format: date-time */
+            created_at: string;
+            /** Format: date-time */
+            updated_at: string;
+            etag: components["schemas"]["ETag"];
+        };
+        /** @description Exactly one of `share_id`, `remote_account_id` and `remote_public_key`. With a share `subject` is the share's unless given. A share for the account is found and used by itself. */
+        ImportCreate: {
+            name: components["schemas"]["Slug"];
+            /** @description The exporter's subject, or a part of it. */
+            subject?: string;
+            /** @enum {string} */
+            type: "stream" | "service";
+            /** @description The subject here; null for the same. $1 and * refer to wildcards of `subject`. */
+            local_subject?: string | null;
+            /** @description Whether the service sees who asks. */
+            share_connection_info?: boolean;
+            /** @description Whether message traces come in (streams). */
+            allow_trace?: boolean;
+            /**
+             * @description An account of the same organisation.
+             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            remote_account_id?: string;
+            /** @description A public account nkey (A…). */
+            remote_public_key?: string;
+            /**
+             * @description An offer to this account; creating the import accepts it.
+             * @example shr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            share_id?: string;
+            /** @description An activation JWT that the exporter gave out by hand. Never shown again. */
+            activation_token?: string;
+        };
+        /** @description Merge patch. */
+        ImportPatch: {
+            name?: components["schemas"]["Slug"];
+            /** @description The exporter's subject, or a part of it. */
+            subject?: string;
+            /** @description The subject here; null for the same. $1 and * refer to wildcards of `subject`. */
+            local_subject?: string | null;
+            /** @description Whether the service sees who asks. */
+            share_connection_info?: boolean;
+            /** @description Whether message traces come in (streams). */
+            allow_trace?: boolean;
+            activation_token?: string;
+        };
+        ExportPage: {
+            data: components["schemas"]["Export"][];
+            page: components["schemas"]["Page"];
+        };
+        SharePage: {
+            data: components["schemas"]["Share"][];
+            page: components["schemas"]["Page"];
+        };
+        OfferPage: {
+            data: components["schemas"]["Offer"][];
+            page: components["schemas"]["Page"];
+        };
+        ImportPage: {
+            data: components["schemas"]["Import"][];
+            page: components["schemas"]["Page"];
+        };
+        /** @description The mirror to make in the importing account; for a key-value bucket it is a bucket. Needs `streams:write` or `kv:write` there. */
+        MirrorCreate: {
+            /** @description Default: the origin's name. */
+            name?: string;
+            /** @enum {string} */
+            storage?: "file" | "memory";
+            /** Format: int64 */
+            num_replicas?: number;
+            /** Format: int64 */
+            max_bytes?: number;
+            /**
+             * Format: duration-go
+             * @description For a bucket its `ttl`.
+             * @example 72h
+             */
+            max_age?: string;
+        };
+        /** @description Lets one other account mirror or source one stream. */
+        StreamShare: {
+            /** @example sshr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            id: string;
+            /**
+             * @description The owner.
+             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            account_id: string;
+            stream: components["schemas"]["StreamName"];
+            /**
+             * @description Null when it belongs to another organisation.
+             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            target_account_id: string | null;
+            /** @description A public account nkey (A…). */
+            target_public_key: string;
+            /** @enum {string} */
+            state: "offered" | "accepted" | "declined" | "expired";
+            /** @description For `mirror.external` or `sources[].external` in the importing account. The same for every share of this stream to this target. */
+            external: components["schemas"]["ExternalStream"];
+            /**
+             * Format: duration-go
+             * @example 72h
+             */
+            expires_in: string | null;
+            /** Format: date-time */
+            expires_at: string | null;
+            /** Format: date-time */
+            decided_at: string | null;
+            /** Format: date-time */
+            created_at: string;
+            /** Format: date-time */
+            updated_at: string;
+            etag: components["schemas"]["ETag"];
+        };
+        StreamSharePage: {
+            data: components["schemas"]["StreamShare"][];
+            page: components["schemas"]["Page"];
+        };
+        /** @description Exactly one of `target_account_id` and `target_public_key`. */
+        StreamShareCreate: {
+            /** @description With `limits` retention. A key-value bucket is `KV_<name>`. */
+            stream: components["schemas"]["StreamName"];
+            /**
+             * @description An account of the same organisation.
+             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            target_account_id?: string;
+            /** @description An account of any organisation. */
+            target_public_key?: string;
+            /** @description Accepts in the target's name; only within the organisation, default true there. */
+            auto_accept?: boolean;
+            /**
+             * Format: duration-go
+             * @description Life of the activation; without it, no end. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            expires_in?: string;
+            /** @description Only for a share that is accepted at once. */
+            mirror?: components["schemas"]["MirrorCreate"];
+        };
+        /** @description A stream share as its target sees it. */
+        StreamOffer: {
+            /** @example sshr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            id: string;
+            /**
+             * @description The own account it is offered to.
+             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            account_id: string;
+            /**
+             * @description Null when it belongs to another organisation.
+             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            exporter_account_id: string | null;
+            /** @description A public account nkey (A…). */
+            exporter_public_key: string;
+            /** @description The owner's organisation and account as they were called when it made the offer. Anybody can choose any name; only the key proves who offers. */
+            exporter_name: string;
+            stream: components["schemas"]["StreamName"];
+            /** @enum {string} */
+            state: "offered" | "accepted" | "declined" | "expired";
+            /** @description For `mirror.external` or `sources[].external` in the importing account. The same for every share of this stream to this target. */
+            external: components["schemas"]["ExternalStream"];
+            /** Format: date-time */
+            expires_at: string | null;
+            /** Format: date-time */
+            created_at: string;
+            /** Format: date-time */
+            updated_at: string;
+            etag: components["schemas"]["ETag"];
+        };
+        StreamOfferPage: {
+            data: components["schemas"]["StreamOffer"][];
+            page: components["schemas"]["Page"];
+        };
+        StreamOfferAccept: {
+            mirror?: components["schemas"]["MirrorCreate"];
+        };
+        /**
+         * @description The password comes with the confirmation, from whoever has the mail.
+         * @example {
+         *       "email": "ines@meridian-freight.example",
+         *       "organization_name": "Meridian Freight"
+         *     }
+         */
+        SignupRequest: {
+            /** Format: email */
+            email: string;
+            /** @description Default: the part before the @. */
+            organization_name?: string | null;
+        };
+        /** @description Same answer whether the address is known or not. */
+        Signup: {
+            /** @example sup_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            signup_id: string;
+            /** Format: email */
+            email: string;
+            /**
+             * Format: date-time
+             * @description Earliest time of the next resend.
+             */
+            resend_after: string;
+            /**
+             * Format: date-time
+             * @description End of the link; the code ends 10 minutes after it was sent.
+             */
+            expires_at: string;
+        };
+        /**
+         * @example {
+         *       "code": "419072"
+         *     }
+         */
+        SignupVerifyRequest: {
+            /** @description Six digits; spaces are ignored. */
+            code: string;
+            /**
+             * Format: password
+             * @description The password to sign in with. At least 12 characters.
+             */
+            password: string;
+            /** @description Also open a session: the answer sets its cookie, and `login_url` does not ask for the password again. */
+            sign_in?: boolean;
+        };
+        SignupVerifyLinkRequest: {
+            /** @description The token of the mail's link. */
+            token: string;
+            /**
+             * Format: password
+             * @description The password to sign in with. At least 12 characters.
+             */
+            password: string;
+            /** @description Also open a session: the answer sets its cookie, and `login_url` does not ask for the password again. */
+            sign_in?: boolean;
+        };
+        SignupByInvitationRequest: {
+            /** @description The token of the invitation's link. */
+            token: string;
+            /**
+             * Format: password
+             * @description The password to sign in with. At least 12 characters.
+             */
+            password: string;
+            /** @description Also open a session: the answer sets its cookie, and `login_url` does not ask for the password again. */
+            sign_in?: boolean;
+        };
+        SignupVerified: {
+            /**
+             * @description Path of this origin where to send the browser.
+             * @example /auth/login?redirect=/&login_hint=ines%40meridian-freight.example
+             */
+            login_url: string;
+        };
+        PasswordResetRequest: {
+            email: components["schemas"]["Email"];
+        };
+        PasswordResetSent: {
+            email: string;
+        };
+        PasswordResetConfirm: {
+            /** @description From the link of the mail. */
+            token: string;
+            /**
+             * Format: password
+             * @description At least 12 characters.
+             */
+            password: string;
+        };
+        PasswordResetDone: {
+            /** Format: uri-reference */
+            login_url: string;
+        };
         Tenant: {
             id: string;
             name: string;
@@ -6697,129 +6580,522 @@ export interface components {
             data: components["schemas"]["StaffAuditEvent"][];
             page: components["schemas"]["Page"];
         };
-        /** @description What a project's budget enforces. */
-        ProjectRestriction: {
-            project_id: string;
-            /**
-             * @description What the broker enforces; see `BudgetAction`.
-             * @enum {string}
-             */
-            restriction: "none" | "block_growth" | "stop_publish" | "stop_all";
-            /** @enum {string|null} */
-            reason: "payment_overdue" | "budget_exceeded" | "allowance_used" | "abuse" | "legal" | "other" | null;
+        Placement: {
+            cluster?: string;
+            tags?: string[];
         };
-        /** @description Each is a number a second on each node, with a burst of one second; -1 is unlimited. A publisher above a rate is slowed down and loses nothing; a connect is delayed, then refused. */
-        RateLimits: {
-            /**
-             * Format: int64
-             * @description Messages published.
-             */
-            messages: number;
-            /**
-             * Format: int64
-             * @description Bytes of headers and payloads published.
-             */
-            bytes: number;
-            /**
-             * Format: int64
-             * @description Requests to the JetStream API, without pulls and direct gets.
-             */
-            api_calls: number;
-            /**
-             * Format: int64
-             * @description New connections.
-             */
-            connects: number;
-        };
-        /** @description Each is a number a second on each node, from 1 to 10^12. What is left out stays; -1 or null removes a limit. */
-        RateLimitsPatch: {
-            /**
-             * Format: int64
-             * @description Messages published.
-             */
-            messages?: number | null;
-            /**
-             * Format: int64
-             * @description Bytes of headers and payloads published.
-             */
-            bytes?: number | null;
-            /**
-             * Format: int64
-             * @description Requests to the JetStream API, without pulls and direct gets.
-             */
-            api_calls?: number | null;
-            /**
-             * Format: int64
-             * @description New connections.
-             */
-            connects?: number | null;
-        };
-        /** @description The most that each account may do in a second on each node. */
-        PlanRateLimit: {
-            name: components["schemas"]["LimitName"];
-            /**
-             * Format: int64
-             * @description With overrides; -1 is unlimited.
-             */
-            allowed: number;
-            /**
-             * Format: int64
-             * @description What the plan alone allows.
-             */
-            plan_allowed: number;
-            /** Format: date-time */
-            override_expires_at: string | null;
-        };
-        /** @description The rates to which a spent budget slows each account down on each node. */
-        Throttle: {
-            /** @description Null for the whole organisation. */
-            project_id: string | null;
-            /** Format: int64 */
-            messages_per_second: number;
-            /** Format: int64 */
-            bytes_per_second: number;
-        };
-        /** @description How far a mirror or source has copied its origin. */
-        SourceStatus: {
-            /** @description The origin's stream. */
+        StreamSource: {
             name: string;
-            external: components["schemas"]["ExternalStream"] | null;
-            filter_subject: string | null;
-            /** @enum {string} */
-            state: "connecting" | "catching_up" | "current" | "stalled";
-            /**
-             * Format: uint64
-             * @description Messages of the origin that are not copied yet.
-             */
-            lag: string;
+            /** Format: uint64 */
+            opt_start_seq?: string;
+            /** Format: date-time */
+            opt_start_time?: string;
+            filter_subject?: string;
+            subject_transforms?: components["schemas"]["SubjectTransform"][];
+            external?: components["schemas"]["ExternalStream"];
+            consumer?: components["schemas"]["SourceConsumer"];
+        };
+        ConsumerLimits: {
             /**
              * Format: duration-go
-             * @description How far the copy is behind in time.
+             * @description A duration such as "90s", "15m", "72h", "1h30m".
              * @example 72h
              */
-            lag_time: string;
-            /**
-             * Format: uint64
-             * @description The origin's sequence that was copied last.
-             */
-            last_seq: string;
-            /** @description Null, or `origin_missing`, `origin_unreachable`, `origin_refused`, `origin_recreated`, `flow_control_unanswered`, `stream_full`, `account_limit`, `storage_full`, `sealed`, `suspended` or `message_refused`. New ones may be added. */
-            stall_reason: string | null;
-            /** @description The last failure, as a sentence. */
-            error: string | null;
+            inactive_threshold?: string;
+            /** Format: int64 */
+            max_ack_pending?: number;
         };
-        ScheduleCounts: {
-            /** Format: uint64 */
-            count: string;
-            /** Format: date-time */
-            next_at: string | null;
+        /** @description 1 to 255 bytes of UTF-8 without white space and without . * > / \. Percent-encoded in a path; cannot be changed later. */
+        StreamName: string;
+        /**
+         * @description Fields and names of the broker's stream configuration; durations are strings, sizes bytes. What is left out takes the broker's default.
+         * @example {
+         *       "name": "ORDERS",
+         *       "subjects": [
+         *         "orders.>"
+         *       ],
+         *       "retention": "limits",
+         *       "storage": "file",
+         *       "num_replicas": 1,
+         *       "max_age": "720h",
+         *       "max_bytes": 5000000000,
+         *       "discard": "old",
+         *       "duplicate_window": "2m"
+         *     }
+         */
+        StreamCreate: {
+            name: components["schemas"]["StreamName"];
+            description?: string;
+            /** @description Default: the stream's name. */
+            subjects?: string[];
+            /** @enum {string} */
+            retention?: "limits" | "interest" | "workqueue";
+            /** @enum {string} */
+            storage?: "file" | "memory";
+            /**
+             * Format: int64
+             * @description 1, 3 or 5; without it the project's `default_replicas`. An explicit 1 holds whatever the project's `min_replicas` is; any other number below that is refused.
+             */
+            num_replicas?: number;
+            /**
+             * Format: int64
+             * @description -1 is unlimited.
+             */
+            max_consumers?: number;
+            /**
+             * Format: int64
+             * @description -1 is unlimited.
+             */
+            max_msgs?: number;
+            /**
+             * Format: int64
+             * @description -1 is unlimited.
+             */
+            max_msgs_per_subject?: number;
+            /**
+             * Format: int64
+             * @description Bytes, -1 is unlimited.
+             */
+            max_bytes?: number;
+            /**
+             * Format: duration-go
+             * @description "0s" is unlimited. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            max_age?: string;
+            /**
+             * Format: int64
+             * @description Bytes, -1 is the account's limit.
+             */
+            max_msg_size?: number;
+            /** @enum {string} */
+            discard?: "old" | "new";
+            discard_new_per_subject?: boolean;
+            /**
+             * Format: duration-go
+             * @description Default 2m, at most max_age. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            duplicate_window?: string;
+            /** @enum {string} */
+            compression?: "none" | "s2";
+            no_ack?: boolean;
+            /** @description Cannot be undone. */
+            sealed?: boolean;
+            /** @description Cannot be undone. */
+            deny_delete?: boolean;
+            /** @description Cannot be undone. */
+            deny_purge?: boolean;
+            allow_rollup_hdrs?: boolean;
+            allow_direct?: boolean;
+            mirror_direct?: boolean;
+            allow_msg_ttl?: boolean;
+            /**
+             * Format: duration-go
+             * @description A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            subject_delete_marker_ttl?: string;
+            allow_atomic?: boolean;
+            allow_batched?: boolean;
+            allow_msg_counter?: boolean;
+            allow_msg_schedules?: boolean;
+            /** @enum {string} */
+            persist_mode?: "default" | "async";
             /**
              * Format: uint64
-             * @description Firings that the stream refused.
+             * @description Sequence of the first message; fixed.
              */
-            failed: string;
-            /** @description The last refusal. */
-            error: string | null;
+            first_seq?: string;
+            placement?: components["schemas"]["Placement"];
+            mirror?: components["schemas"]["StreamSource"];
+            sources?: components["schemas"]["StreamSource"][];
+            subject_transform?: components["schemas"]["SubjectTransform"];
+            republish?: components["schemas"]["Republish"];
+            consumer_limits?: components["schemas"]["ConsumerLimits"];
+            metadata?: {
+                [key: string]: string;
+            };
+            /** @description While true a deletion is refused, here with 409 deletion_protected and for NATS clients with a JetStream error. */
+            deletion_protection?: boolean;
+        };
+        /** @description Merge patch: null takes a field back to the value that a new stream gets without it. */
+        StreamPatch: {
+            description?: string | null;
+            /** @description Default: the stream's name. */
+            subjects?: string[] | null;
+            /** @enum {string|null} */
+            retention?: "limits" | "interest" | "workqueue" | null;
+            /** @enum {string|null} */
+            storage?: "file" | "memory" | null;
+            /**
+             * Format: int64
+             * @description 1, 3 or 5; without it the project's `default_replicas`. An explicit 1 holds whatever the project's `min_replicas` is; any other number below that is refused.
+             */
+            num_replicas?: number | null;
+            /**
+             * Format: int64
+             * @description -1 is unlimited.
+             */
+            max_consumers?: number | null;
+            /**
+             * Format: int64
+             * @description -1 is unlimited.
+             */
+            max_msgs?: number | null;
+            /**
+             * Format: int64
+             * @description -1 is unlimited.
+             */
+            max_msgs_per_subject?: number | null;
+            /**
+             * Format: int64
+             * @description Bytes, -1 is unlimited.
+             */
+            max_bytes?: number | null;
+            /**
+             * Format: duration-go
+             * @description "0s" is unlimited. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            max_age?: string | null;
+            /**
+             * Format: int64
+             * @description Bytes, -1 is the account's limit.
+             */
+            max_msg_size?: number | null;
+            /** @enum {string|null} */
+            discard?: "old" | "new" | null;
+            discard_new_per_subject?: boolean | null;
+            /**
+             * Format: duration-go
+             * @description Default 2m, at most max_age. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            duplicate_window?: string | null;
+            /** @enum {string|null} */
+            compression?: "none" | "s2" | null;
+            no_ack?: boolean | null;
+            /** @description Cannot be undone. */
+            sealed?: boolean | null;
+            /** @description Cannot be undone. */
+            deny_delete?: boolean | null;
+            /** @description Cannot be undone. */
+            deny_purge?: boolean | null;
+            allow_rollup_hdrs?: boolean | null;
+            allow_direct?: boolean | null;
+            mirror_direct?: boolean | null;
+            allow_msg_ttl?: boolean | null;
+            /**
+             * Format: duration-go
+             * @description A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            subject_delete_marker_ttl?: string | null;
+            allow_atomic?: boolean | null;
+            allow_batched?: boolean | null;
+            allow_msg_counter?: boolean | null;
+            allow_msg_schedules?: boolean | null;
+            /** @enum {string|null} */
+            persist_mode?: "default" | "async" | null;
+            /**
+             * Format: uint64
+             * @description Sequence of the first message; fixed.
+             */
+            first_seq?: string | null;
+            placement?: components["schemas"]["Placement"] | null;
+            /** @description Null promotes a mirror: it stops copying, keeps its messages and takes publishes on `subjects` (default: its name). A mirror cannot be added or changed. */
+            mirror?: components["schemas"]["StreamSource"] | null;
+            sources?: components["schemas"]["StreamSource"][] | null;
+            subject_transform?: components["schemas"]["SubjectTransform"] | null;
+            republish?: components["schemas"]["Republish"] | null;
+            consumer_limits?: components["schemas"]["ConsumerLimits"] | null;
+            metadata?: {
+                [key: string]: string | null;
+            } | null;
+            /** @description While true a deletion is refused, here with 409 deletion_protected and for NATS clients with a JetStream error. */
+            deletion_protection?: boolean;
+        };
+        StreamState: {
+            /** Format: uint64 */
+            messages: string;
+            /**
+             * Format: int64
+             * @description Bytes.
+             */
+            bytes: number;
+            /** Format: uint64 */
+            first_seq: string;
+            /** Format: uint64 */
+            last_seq: string;
+            /** Format: date-time */
+            first_time: string | null;
+            /** Format: date-time */
+            last_time: string | null;
+            /** Format: int64 */
+            num_subjects: number;
+            /** Format: int64 */
+            num_deleted: number;
+            /** Format: int64 */
+            consumer_count: number;
+        };
+        ClusterInfo: {
+            name: string | null;
+            leader: string | null;
+            raft_group: string | null;
+            replicas: components["schemas"]["PeerInfo"][];
+            /** @description Only while the stream is copied to other replicas: how many serve it until then. `leader` and `replicas` are those; `num_replicas` is what it will have. */
+            scaling_from?: number;
+        };
+        /** @description Fields of a newer broker that this document does not know are passed on under their own names. */
+        Stream: {
+            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            account_id: string;
+            name: components["schemas"]["StreamName"];
+            description?: string;
+            /** @description Default: the stream's name. */
+            subjects: string[];
+            /** @enum {string} */
+            retention: "limits" | "interest" | "workqueue";
+            /** @enum {string} */
+            storage: "file" | "memory";
+            /**
+             * Format: int64
+             * @description 1, 3 or 5.
+             */
+            num_replicas: number;
+            /**
+             * Format: int64
+             * @description -1 is unlimited.
+             */
+            max_consumers: number;
+            /**
+             * Format: int64
+             * @description -1 is unlimited.
+             */
+            max_msgs: number;
+            /**
+             * Format: int64
+             * @description -1 is unlimited.
+             */
+            max_msgs_per_subject: number;
+            /**
+             * Format: int64
+             * @description Bytes, -1 is unlimited.
+             */
+            max_bytes: number;
+            /**
+             * Format: duration-go
+             * @description "0s" is unlimited. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            max_age: string;
+            /**
+             * Format: int64
+             * @description Bytes, -1 is the account's limit.
+             */
+            max_msg_size: number;
+            /** @enum {string} */
+            discard: "old" | "new";
+            discard_new_per_subject?: boolean;
+            /**
+             * Format: duration-go
+             * @description Default 2m, at most max_age. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            duplicate_window: string;
+            /** @enum {string} */
+            compression?: "none" | "s2";
+            no_ack?: boolean;
+            /** @description Cannot be undone. */
+            sealed?: boolean;
+            /** @description Cannot be undone. */
+            deny_delete?: boolean;
+            /** @description Cannot be undone. */
+            deny_purge?: boolean;
+            allow_rollup_hdrs?: boolean;
+            allow_direct?: boolean;
+            mirror_direct?: boolean;
+            allow_msg_ttl?: boolean;
+            /**
+             * Format: duration-go
+             * @description A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            subject_delete_marker_ttl?: string;
+            allow_atomic?: boolean;
+            allow_batched?: boolean;
+            allow_msg_counter?: boolean;
+            allow_msg_schedules?: boolean;
+            /** @enum {string} */
+            persist_mode?: "default" | "async";
+            /**
+             * Format: uint64
+             * @description Sequence of the first message; fixed.
+             */
+            first_seq?: string;
+            placement?: components["schemas"]["Placement"];
+            mirror?: components["schemas"]["StreamSource"];
+            sources?: components["schemas"]["StreamSource"][];
+            subject_transform?: components["schemas"]["SubjectTransform"];
+            republish?: components["schemas"]["Republish"];
+            consumer_limits?: components["schemas"]["ConsumerLimits"];
+            metadata?: {
+                [key: string]: string;
+            };
+            state: components["schemas"]["StreamState"];
+            /** Format: date-time */
+            created_at: string;
+            cluster: components["schemas"]["ClusterInfo"] | null;
+            etag: components["schemas"]["ETag"];
+            /** @description While true a deletion is refused with 409 deletion_protected. */
+            deletion_protection: boolean;
+            /** @description Only with `include_status=true`. */
+            status?: components["schemas"]["StreamStatus"] | null;
+        } & {
+            [key: string]: unknown;
+        };
+        StreamPage: {
+            data: components["schemas"]["Stream"][];
+            page: components["schemas"]["Page"];
+        };
+        Affected: {
+            /** Format: uint64 */
+            messages: string;
+            /**
+             * Format: int64
+             * @description Bytes.
+             */
+            bytes: number;
+            /** Format: int64 */
+            consumers: number;
+        };
+        /** @description What the call would do; nothing was changed. `stream.state` is empty for a stream that does not exist yet. */
+        StreamDryRun: {
+            valid: boolean;
+            stream: components["schemas"]["Stream"];
+            changes: components["schemas"]["FieldChange"][];
+            affected: components["schemas"]["Affected"];
+            impact?: components["schemas"]["UpdateImpact"];
+        };
+        DeleteDryRun: {
+            affected: components["schemas"]["Affected"];
+            /**
+             * Format: date-time
+             * @description Null when the deletion is final.
+             */
+            restorable_until?: string | null;
+        };
+        PurgeRequest: {
+            /** @description Only messages of these subjects; wildcards allowed. */
+            subject?: string;
+            /**
+             * Format: uint64
+             * @description Purge messages before this sequence.
+             */
+            seq?: string;
+            /**
+             * Format: uint64
+             * @description Keep so many of the newest messages.
+             */
+            keep?: string;
+        };
+        PurgeResult: {
+            /** Format: uint64 */
+            purged: string;
+        };
+        PurgeDryRun: {
+            would_purge: components["schemas"]["WouldPurge"];
+        };
+        WouldPurge: {
+            /**
+             * Format: uint64
+             * @description Null where the broker cannot tell.
+             */
+            messages: string | null;
+            /**
+             * Format: int64
+             * @description Null when only a part is purged: the broker does not tell.
+             */
+            bytes: number | null;
+        };
+        SubjectCount: {
+            subject: string;
+            /** Format: uint64 */
+            messages: string;
+        };
+        SubjectPage: {
+            data: components["schemas"]["SubjectCount"][];
+            page: components["schemas"]["Page"];
+        };
+        /** @description A deleted stream or bucket that can be restored. */
+        DeletedStream: {
+            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            account_id: string;
+            name: components["schemas"]["StreamName"];
+            /** @enum {string} */
+            kind: "stream" | "kv_bucket" | "object_bucket";
+            /** Format: uint64 */
+            messages: string;
+            /** Format: int64 */
+            bytes: number;
+            /** Format: date-time */
+            deleted_at: string;
+            /** Format: date-time */
+            purge_at: string;
+        };
+        DeletedStreamPage: {
+            data: components["schemas"]["DeletedStream"][];
+            page: components["schemas"]["Page"];
+        };
+        /** @description A node that carries a replica of a stream of the account. */
+        ClusterNode: {
+            name: string;
+            /** @description Value of its tag `az:…`; null where it has none, or was gone before it was first asked. */
+            zone: string | null;
+            /** @description Of its server; null when it did not answer. */
+            version: string | null;
+            /**
+             * @description `lagging`: a replica on it is behind. `gone`: leaders do not hear of it.
+             * @enum {string}
+             */
+            state: "serving" | "lagging" | "gone";
+            /**
+             * Format: int64
+             * @description Streams of the account that it leads.
+             */
+            leaders: number;
+            /**
+             * Format: int64
+             * @description Streams of the account that it has a replica of, those it leads included.
+             */
+            replicas: number;
+        };
+        /** @description Streams of the account that share replicas, and so live and fail together. */
+        ClusterGroup: {
+            /** @description Name of the Raft group; null for streams without one. */
+            name: string | null;
+            /**
+             * Format: int64
+             * @description Replicas there should be.
+             */
+            size: number;
+            /**
+             * Format: int64
+             * @description How many more replicas may be lost before writes stop: 0 when the next loss stops them, -1 once they have stopped, null for one replica alone that works.
+             */
+            margin: number | null;
+            cluster: components["schemas"]["ClusterInfo"] | null;
+            /** @description Names, in order. */
+            streams: string[];
+        };
+        /** @description Where the streams of an account live. Nothing of the cluster that carries no stream of the account is in it. */
+        Cluster: {
+            name: string | null;
+            /** @description In order of zone and name. */
+            nodes: components["schemas"]["ClusterNode"][];
+            /** @description Least margin first. */
+            groups: components["schemas"]["ClusterGroup"][];
         };
         StreamStatus: {
             /**
@@ -6841,433 +7117,157 @@ export interface components {
             mirror: components["schemas"]["SourceStatus"] | null;
             sources: components["schemas"]["SourceStatus"][];
         };
-        /** @description A message that makes the stream store others at given times. */
-        Schedule: {
-            /** @description A subject has one schedule. */
-            subject: string;
-            /** Format: uint64 */
-            seq: string;
-            pattern: string;
-            time_zone: string | null;
-            target: string;
-            source: string | null;
-            ttl: string | null;
-            rollup: boolean;
-            /**
-             * Format: date-time
-             * @description Null when it is not known.
-             */
-            next_at: string | null;
-            /** Format: date-time */
-            created_at: string;
-            /** @description Without those that define the schedule. */
-            headers: {
-                [key: string]: string[];
-            };
-            /**
-             * Format: int64
-             * @description Payload bytes, whole.
-             */
-            size: number;
-            payload: components["schemas"]["Payload"];
-        };
-        SchedulePage: {
-            data: components["schemas"]["Schedule"][];
-            page: components["schemas"]["Page"];
-        };
-        ScheduleCreate: {
-            /** @description A subject of the stream, without wildcards. */
-            subject: string;
-            /** @description `@at 2027-01-01T09:00:00Z`, `@every 5m`, `@hourly` and the like, or cron with six fields, seconds first. */
-            pattern: string;
-            /** @description Another subject of the stream, which gets the messages. */
-            target: string;
-            /** @description An IANA name, for cron. */
-            time_zone?: string;
-            /** @description Copies the last message of this subject instead of `payload`. */
-            source?: string;
-            /**
-             * Format: duration-go
-             * @description Life of each message; needs `allow_msg_ttl`.
-             * @example 72h
-             */
-            ttl?: string;
-            /** @description Each message replaces the earlier ones on `target`. */
-            rollup?: boolean;
-            /** @description At most 64; none that begins with `Nats-`. */
-            headers?: {
-                [key: string]: string;
-            };
-            payload?: string;
-            /** @enum {string} */
-            encoding?: "utf8" | "base64";
-            /** @description Replaces a schedule on the subject; without it that is 409. */
-            replace?: boolean;
-        };
-        Counter: {
-            subject: string;
-            /** @description A whole number of any size. */
-            value: string;
-            /** Format: uint64 */
-            seq: string;
-            /** Format: date-time */
-            updated_at: string;
-        };
-        CounterPage: {
-            data: components["schemas"]["Counter"][];
-            page: components["schemas"]["Page"];
-        };
-        CounterAdd: {
-            /** @description A subject of the stream, without wildcards. */
-            subject: string;
-            /** @description Such as "5" or "-1"; at most 1000 digits. */
-            increment: string;
-        };
-        PriorityGroupState: {
-            group: string;
-            pinned_client_id: string | null;
-            /** Format: date-time */
-            pinned_at: string | null;
-        };
-        /** @description From delivery to acknowledgement. */
-        AckLatency: {
-            /** Format: uint64 */
-            count: string;
-            /**
-             * Format: duration-go
-             * @example 72h
-             */
-            p50: string;
-            /**
-             * Format: duration-go
-             * @example 72h
-             */
-            p99: string;
-            /**
-             * Format: duration-go
-             * @example 72h
-             */
-            max: string;
-        };
-        DeadLetterCounts: {
-            /**
-             * Format: int64
-             * @description Dead letters that their stream has not taken yet.
-             */
-            waiting: number;
-            /**
-             * Format: uint64
-             * @description Handed over since `counted_since`.
-             */
-            stored: string;
-            /**
-             * Format: uint64
-             * @description Left their own stream, by its limits or a deletion, while they waited.
-             */
-            removed: string;
-            /** @description Why they wait. */
-            error: string | null;
-        };
-        Redrive: {
-            /** @enum {string} */
-            state: "running" | "cancelling" | "done" | "cancelled" | "failed";
-            /** Format: uint64 */
-            total: string;
-            /** Format: uint64 */
-            done: string;
-            /**
-             * Format: uint64
-             * @description Gone, or not this consumer's.
-             */
-            skipped: string;
-            subject: string | null;
-            /** Format: int64 */
-            rate: number | null;
-            /** Format: date-time */
-            started_at: string | null;
-            error: string | null;
-        };
-        ConsumerStatus: {
-            /** @description Null, or `ack_window_full`, `keys_blocked`, `paused`, `nobody_pulling`, `filter_matches_nothing` or `dead_letter_refused`. New ones may be added. */
-            stall_reason: string | null;
-            stall_detail: string | null;
-            /** Format: uint64 */
-            acks: string;
-            /** Format: uint64 */
-            naks: string;
-            /** Format: uint64 */
-            terms: string;
-            /** Format: uint64 */
-            redeliveries: string;
-            /**
-             * Format: date-time
-             * @description The counts start again when the consumer gets a new leader.
-             */
-            counted_since: string | null;
-            ack_latency: components["schemas"]["AckLatency"];
-            dead_letters: components["schemas"]["DeadLetterCounts"] | null;
-            /** @description The running or last one. */
-            redrive: components["schemas"]["Redrive"] | null;
-        };
-        /** @description Delivered and not acknowledged. */
-        PendingMessage: {
-            /** Format: uint64 */
-            stream_seq: string;
-            /** Format: uint64 */
-            consumer_seq: string;
-            /** @description `in_flight`, `awaiting_redelivery`, `awaiting_dead_letter`, `awaiting_key` or `awaiting_delivery`. New ones may be added. */
-            state: string;
-            subject: string | null;
-            /** Format: int64 */
-            deliveries: number;
-            /** Format: date-time */
-            delivered_at: string | null;
-        };
-        PendingMessagePage: {
-            data: components["schemas"]["PendingMessage"][];
-            page: components["schemas"]["Page"];
-        };
-        DeadLetterSetup: {
-            /** @description Default: the consumer's `dead_letter_subject`, else `dead.<stream>.<consumer>`. */
-            subject?: string;
-            /** @description Made, or given the subject, if no stream takes the subject. Default `DEAD_LETTERS`. */
-            dead_letter_stream?: components["schemas"]["StreamName"];
-            /**
-             * Format: int64
-             * @description Default: the consumer's, or 5 if that is unlimited.
-             */
-            max_deliver?: number;
-            /**
-             * Format: int64
-             * @description Of a stream that is made. When it is full, dead letters wait.
-             */
-            max_bytes?: number;
-        };
-        DeadLetterSetupResult: {
-            subject: string;
-            dead_letter_stream: components["schemas"]["StreamName"];
-            stream_created: boolean;
-            consumer: components["schemas"]["Consumer"];
-        };
-        /** @description Exactly one of `sequences` and `all`. */
-        RedriveRequest: {
-            /** @description Sequences in the dead-letter stream. */
-            sequences?: string[];
-            /** @description All of this consumer's dead letters. */
-            all?: boolean;
-            /**
-             * Format: int64
-             * @description Messages a second; without it as fast as they are taken.
-             */
-            rate?: number;
-            /** @description Publishes them there instead of giving them to this consumer; needs `messages:write`. */
-            subject?: string;
-        };
-        /** @description A consumer that has a `dead_letter_subject`. */
-        DeadLetterConsumer: {
-            stream: components["schemas"]["StreamName"];
-            consumer: components["schemas"]["ConsumerName"];
-            subject: string;
-            /** @description Null when no stream takes the subject. */
-            dead_letter_stream: string | null;
-            /**
-             * Format: uint64
-             * @description Stored on the subject, including those of other consumers with the same subject.
-             */
-            messages: string | null;
-            /** Format: int64 */
-            max_deliver: number;
-            status: components["schemas"]["ConsumerStatus"] | null;
-        };
-        DeadLetterConsumerPage: {
-            data: components["schemas"]["DeadLetterConsumer"][];
-            page: components["schemas"]["Page"];
-        };
-        DeadLetter: {
-            dead_letter_stream: components["schemas"]["StreamName"];
-            /**
-             * Format: uint64
-             * @description In the dead-letter stream.
-             */
-            seq: string;
-            /**
-             * Format: date-time
-             * @description When it was stored there.
-             */
-            time: string;
-            dead_letter_subject: string;
-            /** @description `max_deliver` or `terminated`. */
-            reason: string;
-            /** @description The client's reason for terminating it. */
-            detail: string | null;
-            /** Format: int64 */
-            deliveries: number;
-            /** @description Where it came from. */
-            stream: string;
-            consumer: string;
-            /** @description Its original subject. */
-            subject: string;
-            /**
-             * Format: uint64
-             * @description Its original sequence.
-             */
-            stream_seq: string;
-            /** @description Without `Penstock-Dead-*`. */
-            headers: {
-                [key: string]: string[];
-            };
-            /**
-             * Format: int64
-             * @description Payload bytes, whole.
-             */
-            size: number;
-            payload: components["schemas"]["Payload"];
-        };
-        DeadLetterPage: {
-            data: components["schemas"]["DeadLetter"][];
-            page: components["schemas"]["Page"];
-        };
-        /** @description Exactly one of `sequences` and `all`. Messages that are no dead letters, or do not match `stream` and `consumer`, are left alone. */
-        DiscardRequest: {
-            dead_letter_stream: components["schemas"]["StreamName"];
-            /** @description Sequences in the dead-letter stream. */
-            sequences?: string[];
-            all?: boolean;
-            /** @description Only those from this stream. */
-            stream?: string;
-            /** @description Only those of this consumer. */
-            consumer?: string;
-            /**
-             * Format: uint64
-             * @description With `all`: the `next_seq` of the call before.
-             */
-            start_seq?: string;
-        };
-        DiscardResult: {
-            /** Format: uint64 */
-            discarded: string;
-            /**
-             * Format: uint64
-             * @description One call looks at 1000 messages. Unless this is null, call again with it as `start_seq`.
-             */
-            next_seq: string | null;
-        };
-        /** @description The mirror to make in the importing account; for a key-value bucket it is a bucket. Needs `streams:write` or `kv:write` there. */
-        MirrorCreate: {
-            /** @description Default: the origin's name. */
-            name?: string;
-            /** @enum {string} */
-            storage?: "file" | "memory";
-            /** Format: int64 */
-            num_replicas?: number;
-            /** Format: int64 */
-            max_bytes?: number;
-            /**
-             * Format: duration-go
-             * @description For a bucket its `ttl`.
-             * @example 72h
-             */
-            max_age?: string;
-        };
-        /** @description Lets one other account mirror or source one stream. */
-        StreamShare: {
-            /** @example sshr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+        ServiceAccount: {
+            /** @example sa_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
             id: string;
+            /** @example org_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            organization_id: string;
             /**
-             * @description The owner.
-             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             * @description Set: roles can be given in this project only.
+             * @example proj_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
              */
-            account_id: string;
-            stream: components["schemas"]["StreamName"];
+            project_id: string | null;
+            name: components["schemas"]["Slug"];
+            description: string;
+            /** @description All its tokens are refused. */
+            disabled: boolean;
             /**
-             * @description Null when it belongs to another organisation.
-             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             * Format: int64
+             * @description Tokens that are not revoked.
              */
-            target_account_id: string | null;
-            /** @description A public account nkey (A…). */
-            target_public_key: string;
-            /** @enum {string} */
-            state: "offered" | "accepted" | "declined" | "expired";
-            /** @description For `mirror.external` or `sources[].external` in the importing account. The same for every share of this stream to this target. */
-            external: components["schemas"]["ExternalStream"];
-            /**
-             * Format: duration-go
-             * @example 72h
-             */
-            expires_in: string | null;
-            /** Format: date-time */
-            expires_at: string | null;
-            /** Format: date-time */
-            decided_at: string | null;
+            token_count: number;
             /** Format: date-time */
             created_at: string;
+            created_by: string;
             /** Format: date-time */
             updated_at: string;
             etag: components["schemas"]["ETag"];
         };
-        StreamSharePage: {
-            data: components["schemas"]["StreamShare"][];
+        ServiceAccountPage: {
+            data: components["schemas"]["ServiceAccount"][];
             page: components["schemas"]["Page"];
         };
-        /** @description Exactly one of `target_account_id` and `target_public_key`. */
-        StreamShareCreate: {
-            /** @description With `limits` retention. A key-value bucket is `KV_<name>`. */
-            stream: components["schemas"]["StreamName"];
-            /**
-             * @description An account of the same organisation.
-             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
-             */
-            target_account_id?: string;
-            /** @description An account of any organisation. */
-            target_public_key?: string;
-            /** @description Accepts in the target's name; only within the organisation, default true there. */
-            auto_accept?: boolean;
-            /**
-             * Format: duration-go
-             * @description Life of the activation; without it, no end. A duration such as "90s", "15m", "72h", "1h30m".
-             * @example 72h
-             */
-            expires_in?: string;
-            /** @description Only for a share that is accepted at once. */
-            mirror?: components["schemas"]["MirrorCreate"];
+        ServiceAccountCreate: {
+            name: components["schemas"]["Slug"];
+            description?: string | null;
+            /** @description Confine it to this project. */
+            project_id?: string | null;
         };
-        /** @description A stream share as its target sees it. */
-        StreamOffer: {
-            /** @example sshr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+        ServiceAccountPatch: {
+            name?: components["schemas"]["Slug"];
+            description?: string | null;
+            disabled?: boolean;
+        };
+        ApiToken: {
+            /** @example tok_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
             id: string;
+            /** @example org_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            organization_id: string;
             /**
-             * @description The own account it is offered to.
-             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             * @description `service_account` (`pst_sat_…`) or `personal` (`pst_pat_…`).
+             * @enum {string}
              */
-            account_id: string;
+            kind: "service_account" | "personal";
+            owner: components["schemas"]["PrincipalRef"];
+            name: components["schemas"]["Slug"];
             /**
-             * @description Null when it belongs to another organisation.
-             * @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             * @description First characters of the secret, to recognise it by.
+             * @example pst_sat_a7Qx
              */
-            exporter_account_id: string | null;
-            /** @description A public account nkey (A…). */
-            exporter_public_key: string;
-            /** @description The owner's organisation and account as they were called when it made the offer. Anybody can choose any name; only the key proves who offers. */
-            exporter_name: string;
-            stream: components["schemas"]["StreamName"];
+            prefix: string;
+            scopes: components["schemas"]["TokenScope"][];
+            /** @description Empty: no limit to projects. */
+            project_ids: string[];
+            /** @description Addresses it may come from. Empty: any. */
+            cidrs: string[];
             /** @enum {string} */
-            state: "offered" | "accepted" | "declined" | "expired";
-            /** @description For `mirror.external` or `sources[].external` in the importing account. The same for every share of this stream to this target. */
-            external: components["schemas"]["ExternalStream"];
+            state: "active" | "disabled" | "expired" | "revoked";
             /** Format: date-time */
-            expires_at: string | null;
+            expires_at: string;
+            /**
+             * Format: date-time
+             * @description After a rotation: until when the secret before works too.
+             */
+            previous_valid_until: string | null;
+            /**
+             * Format: date-time
+             * @description To the minute.
+             */
+            last_used_at: string | null;
+            last_used_ip: string | null;
             /** Format: date-time */
             created_at: string;
+            created_by: string;
             /** Format: date-time */
             updated_at: string;
             etag: components["schemas"]["ETag"];
         };
-        StreamOfferPage: {
-            data: components["schemas"]["StreamOffer"][];
+        ApiTokenPage: {
+            data: components["schemas"]["ApiToken"][];
             page: components["schemas"]["Page"];
         };
-        StreamOfferAccept: {
-            mirror?: components["schemas"]["MirrorCreate"];
+        ApiTokenCreate: {
+            name: components["schemas"]["Slug"];
+            scopes: components["schemas"]["TokenScope"][];
+            /** @description Only what lies in these projects. Empty or left out: no limit. */
+            project_ids?: string[] | null;
+            /** @description IPv4 and IPv6. Empty or left out: any address. */
+            cidrs?: string[] | null;
+            /**
+             * Format: duration-go
+             * @description Default 2160h (90 d), 1m to 8784h. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            expires_in?: string | null;
+        };
+        PersonalTokenCreate: {
+            /** @description The organisation that it works in. */
+            organization_id: string;
+            name: components["schemas"]["Slug"];
+            scopes: components["schemas"]["TokenScope"][];
+            /** @description Only what lies in these projects. Empty or left out: no limit. */
+            project_ids?: string[] | null;
+            /** @description IPv4 and IPv6. Empty or left out: any address. */
+            cidrs?: string[] | null;
+            /**
+             * Format: duration-go
+             * @description Default 2160h (90 d), 1m to 8784h. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            expires_in?: string | null;
+        };
+        ApiTokenPatch: {
+            name?: components["schemas"]["Slug"];
+            scopes?: components["schemas"]["TokenScope"][];
+            /** @description Only what lies in these projects. Empty or left out: no limit. */
+            project_ids?: string[];
+            /** @description IPv4 and IPv6. Empty or left out: any address. */
+            cidrs?: string[];
+            disabled?: boolean;
+        };
+        ApiTokenRotate: {
+            /**
+             * Format: duration-go
+             * @description How long the old secret works beside the new one. Default 0s, at most 72h. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            overlap?: string | null;
+            /**
+             * Format: duration-go
+             * @description New end of the token, from now. Default: as long as it was made for. A duration such as "90s", "15m", "72h", "1h30m".
+             * @example 72h
+             */
+            expires_in?: string | null;
+        };
+        ApiTokenResult: {
+            token: components["schemas"]["ApiToken"];
+            /**
+             * @description The token itself; only in this answer.
+             * @example pst_sat_a7Qx…
+             */
+            secret: string | null;
+            /** @enum {string|null} */
+            code: "secret_already_delivered" | null;
         };
     };
     responses: {
@@ -7344,1899 +7344,6 @@ export interface components {
 }
 export type $defs = Record<string, never>;
 export interface operations {
-    createSignup: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["SignupRequest"];
-            };
-        };
-        responses: {
-            /** @description Accepted */
-            202: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Signup"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    verifySignup: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path: {
-                signup: components["parameters"]["SignupId"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["SignupVerifyRequest"];
-            };
-        };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["SignupVerified"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    verifySignupLink: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["SignupVerifyLinkRequest"];
-            };
-        };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["SignupVerified"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    signUpByInvitation: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["SignupByInvitationRequest"];
-            };
-        };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["SignupVerified"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    resendSignup: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path: {
-                signup: components["parameters"]["SignupId"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description Accepted */
-            202: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Signup"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    login: {
-        parameters: {
-            query?: {
-                /** @description Path to come back to. */
-                redirect?: string;
-                login_hint?: string;
-            };
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description To the identity provider, and at the end to `redirect` */
-            302: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content?: never;
-            };
-            /** @description Signed in: to `redirect` */
-            303: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content?: never;
-            };
-        };
-    };
-    logout: {
-        parameters: {
-            query?: never;
-            header?: {
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path?: never;
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["LogoutResult"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getMe: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Me"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getOpenApi: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": Record<string, never>;
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listOrganizations: {
-        parameters: {
-            query?: {
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-            };
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["OrganizationPage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    createOrganization: {
-        parameters: {
-            query?: never;
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path?: never;
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["OrganizationCreate"];
-            };
-        };
-        responses: {
-            /** @description Created */
-            201: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    Location?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Organization"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getOrganization: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path: {
-                org: components["parameters"]["Org"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Organization"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    updateOrganization: {
-        parameters: {
-            query?: never;
-            header?: {
-                "If-Match"?: components["parameters"]["IfMatch"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                org: components["parameters"]["Org"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/merge-patch+json": components["schemas"]["OrganizationPatch"];
-            };
-        };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Organization"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listProjects: {
-        parameters: {
-            query?: {
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-                /** @description Only the one of this name. */
-                "filter[name]"?: components["parameters"]["FilterName"];
-            };
-            header?: never;
-            path: {
-                org: components["parameters"]["Org"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["ProjectPage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    createProject: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                org: components["parameters"]["Org"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["ProjectCreate"];
-            };
-        };
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
-            /** @description Created */
-            201: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    Location?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Project"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getProject: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path: {
-                project: components["parameters"]["Project"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Project"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    deleteProject: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                "If-Match"?: components["parameters"]["IfMatch"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                project: components["parameters"]["Project"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
-            /** @description Done */
-            204: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content?: never;
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    updateProject: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                "If-Match"?: components["parameters"]["IfMatch"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                project: components["parameters"]["Project"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/merge-patch+json": components["schemas"]["ProjectPatch"];
-            };
-        };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Project"] | components["schemas"]["DryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listAccounts: {
-        parameters: {
-            query?: {
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-                /** @description Only the one of this name. */
-                "filter[name]"?: components["parameters"]["FilterName"];
-                /** @description `deleted` lists what can be restored instead. */
-                "filter[state]"?: components["parameters"]["FilterState"];
-            };
-            header?: never;
-            path: {
-                project: components["parameters"]["Project"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["AccountPage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    createAccount: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                project: components["parameters"]["Project"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["AccountCreate"];
-            };
-        };
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
-            /** @description Created */
-            201: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    Location?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Account"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getAccount: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Account"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    deleteAccount: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header: {
-                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
-                "If-Match": components["parameters"]["IfMatchRequired"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
-            /** @description Accepted */
-            202: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    Location?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Operation"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    updateAccount: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                "If-Match"?: components["parameters"]["IfMatch"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/merge-patch+json": components["schemas"]["AccountPatch"];
-            };
-        };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Account"] | components["schemas"]["DryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getConnectInfo: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["ConnectInfo"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getOnboarding: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Onboarding"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    dismissOnboarding: {
-        parameters: {
-            query?: never;
-            header?: {
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Onboarding"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listSigningKeyGroups: {
-        parameters: {
-            query?: {
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-                /** @description Only the one of this name. */
-                "filter[name]"?: components["parameters"]["FilterName"];
-            };
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["SigningKeyGroupPage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    createSigningKeyGroup: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["SigningKeyGroupCreate"];
-            };
-        };
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
-            /** @description Created */
-            201: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    Location?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["SigningKeyGroup"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getSigningKeyGroup: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path: {
-                group: components["parameters"]["Group"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["SigningKeyGroup"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    deleteSigningKeyGroup: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header: {
-                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
-                "If-Match": components["parameters"]["IfMatchRequired"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                group: components["parameters"]["Group"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
-            /** @description Done */
-            204: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content?: never;
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    updateSigningKeyGroup: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header: {
-                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
-                "If-Match": components["parameters"]["IfMatchRequired"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                group: components["parameters"]["Group"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/merge-patch+json": components["schemas"]["SigningKeyGroupPatch"];
-            };
-        };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["SigningKeyGroup"] | components["schemas"]["DryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listUsers: {
-        parameters: {
-            query?: {
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-                /** @description Only the one of this name. */
-                "filter[name]"?: components["parameters"]["FilterName"];
-            };
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["UserPage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    createUser: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["UserCreate"];
-            };
-        };
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
-            /** @description Created */
-            201: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    Location?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["User"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getUser: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path: {
-                user: components["parameters"]["User"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["User"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    deleteUser: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header: {
-                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
-                "If-Match": components["parameters"]["IfMatchRequired"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                user: components["parameters"]["User"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
-            /** @description Done */
-            204: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content?: never;
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    updateUser: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header: {
-                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
-                "If-Match": components["parameters"]["IfMatchRequired"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                user: components["parameters"]["User"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/merge-patch+json": components["schemas"]["UserPatch"];
-            };
-        };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["User"] | components["schemas"]["DryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    issueCredential: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header: {
-                /** @description A repeat gets the metadata again without the secret. */
-                "Idempotency-Key": components["parameters"]["IdemKeyRequired"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                user: components["parameters"]["User"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["IssueRequest"];
-            };
-        };
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
-            /** @description Created */
-            201: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    Location?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["IssueResult"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    revokeUser: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                user: components["parameters"]["User"];
-            };
-            cookie?: never;
-        };
-        requestBody?: {
-            content: {
-                "application/json": components["schemas"]["RevokeRequest"];
-            };
-        };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["User"] | components["schemas"]["DryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listUserIssuances: {
-        parameters: {
-            query?: {
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-            };
-            header?: never;
-            path: {
-                user: components["parameters"]["User"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["IssuancePage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listAccountIssuances: {
-        parameters: {
-            query?: {
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-            };
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["IssuancePage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    createCredential: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header: {
-                /** @description A repeat gets the metadata again without the secret. */
-                "Idempotency-Key": components["parameters"]["IdemKeyRequired"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["CredentialCreate"];
-            };
-        };
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
-            /** @description Created */
-            201: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    Location?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["CredentialResult"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listStreams: {
-        parameters: {
-            query?: {
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-                /** @description Only streams that keep this subject. */
-                subject?: string;
-                /** @description Without it the list is 503 `unavailable` while a stream or bucket of the account has no leader. With it such a one is listed with `cluster.leader` null; its counts are not known and given as 0, and without a quorum of the cluster the list may be old. For showing, not for deciding. */
-                allow_stale?: components["parameters"]["AllowStale"];
-                /** @description False leaves out the streams that keep key-value and object buckets (`KV_…`, `OBJ_…`). */
-                include_buckets?: boolean;
-                /** @description Adds `status` to each row. It is null where the broker does not answer within 3 s. */
-                include_status?: components["parameters"]["IncludeStatus"];
-            };
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["StreamPage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    createStream: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-                /** @description When a deleted stream of this name can still be restored, delete that for good first. Otherwise: 409 already_exists. */
-                replace_deleted?: components["parameters"]["ReplaceDeleted"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["StreamCreate"];
-            };
-        };
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["StreamDryRun"];
-                };
-            };
-            /** @description Created */
-            201: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    Location?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Stream"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getStream: {
-        parameters: {
-            query?: {
-                /** @description Adds `status` to each row. It is null where the broker does not answer within 3 s. */
-                include_status?: components["parameters"]["IncludeStatus"];
-            };
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Stream"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    deleteStream: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-                /** @description Delete for good, without the time to restore. Works on what is deleted already. */
-                permanent?: components["parameters"]["Permanent"];
-            };
-            header: {
-                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
-                "If-Match": components["parameters"]["IfMatchRequired"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DeleteDryRun"];
-                };
-            };
-            /** @description Done */
-            204: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content?: never;
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    updateStream: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header: {
-                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
-                "If-Match": components["parameters"]["IfMatchRequired"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/merge-patch+json": components["schemas"]["StreamPatch"];
-            };
-        };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Stream"] | components["schemas"]["StreamDryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    purgeStream: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-            };
-            cookie?: never;
-        };
-        requestBody?: {
-            content: {
-                "application/json": components["schemas"]["PurgeRequest"];
-            };
-        };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["PurgeResult"] | components["schemas"]["PurgeDryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listMessages: {
-        parameters: {
-            query?: {
-                /** @description From this sequence, oldest first. */
-                start_seq?: string;
-                /** @description The newest n messages, newest first; `page.next` goes to older ones. */
-                last?: number;
-                /** @description Only these subjects; wildcards allowed. */
-                subject?: string;
-                max_payload?: number;
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-            };
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["MessagePage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getMessage: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-                seq: components["parameters"]["Seq"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Message"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    deleteMessage: {
-        parameters: {
-            query?: {
-                /** @description Overwrite the bytes on disk. */
-                erase?: boolean;
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-                seq: components["parameters"]["Seq"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
-            /** @description Done */
-            204: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content?: never;
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listSubjects: {
-        parameters: {
-            query?: {
-                /** @description Wildcards allowed; default >. */
-                filter?: string;
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-            };
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["SubjectPage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listConsumers: {
-        parameters: {
-            query?: {
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-                /** @description Adds `status` to each row. It is null where the broker does not answer within 3 s. */
-                include_status?: components["parameters"]["IncludeStatus"];
-            };
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["ConsumerPage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    createConsumer: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["ConsumerCreate"];
-            };
-        };
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["ConsumerDryRun"];
-                };
-            };
-            /** @description Created */
-            201: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    Location?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Consumer"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getConsumer: {
-        parameters: {
-            query?: {
-                /** @description Adds `status` to each row. It is null where the broker does not answer within 3 s. */
-                include_status?: components["parameters"]["IncludeStatus"];
-            };
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-                consumer: components["parameters"]["ConsumerN"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Consumer"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    deleteConsumer: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header: {
-                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
-                "If-Match": components["parameters"]["IfMatchRequired"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-                consumer: components["parameters"]["ConsumerN"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["ConsumerDeleteDryRun"];
-                };
-            };
-            /** @description Done */
-            204: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content?: never;
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    updateConsumer: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header: {
-                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
-                "If-Match": components["parameters"]["IfMatchRequired"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-                consumer: components["parameters"]["ConsumerN"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/merge-patch+json": components["schemas"]["ConsumerPatch"];
-            };
-        };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Consumer"] | components["schemas"]["ConsumerDryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listAuditEvents: {
-        parameters: {
-            query?: {
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-                "filter[action]"?: string;
-                /** @description Exact path. */
-                "filter[resource]"?: string;
-                "filter[time][gte]"?: string;
-                "filter[time][lt]"?: string;
-            };
-            header?: never;
-            path: {
-                org: components["parameters"]["Org"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["AuditEventPage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
     getPrincipal: {
         parameters: {
             query?: never;
@@ -9738,15 +7845,19 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
-    listServiceAccounts: {
+    listAccounts: {
         parameters: {
             query?: {
                 "page[size]"?: components["parameters"]["PageSize"];
                 "page[after]"?: components["parameters"]["PageAfter"];
+                /** @description Only the one of this name. */
+                "filter[name]"?: components["parameters"]["FilterName"];
+                /** @description `deleted` lists what can be restored instead. */
+                "filter[state]"?: components["parameters"]["FilterState"];
             };
             header?: never;
             path: {
-                org: components["parameters"]["Org"];
+                project: components["parameters"]["Project"];
             };
             cookie?: never;
         };
@@ -9759,15 +7870,18 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["ServiceAccountPage"];
+                    "application/json": components["schemas"]["AccountPage"];
                 };
             };
             default: components["responses"]["Problem"];
         };
     };
-    createServiceAccount: {
+    createAccount: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
             header?: {
                 /** @description A repeat with the same key and body gets the first answer again (48 h). */
                 "Idempotency-Key"?: components["parameters"]["IdemKey"];
@@ -9775,16 +7889,25 @@ export interface operations {
                 "X-CSRF-Token"?: components["parameters"]["Csrf"];
             };
             path: {
-                org: components["parameters"]["Org"];
+                project: components["parameters"]["Project"];
             };
             cookie?: never;
         };
         requestBody: {
             content: {
-                "application/json": components["schemas"]["ServiceAccountCreate"];
+                "application/json": components["schemas"]["AccountCreate"];
             };
         };
         responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
             /** @description Created */
             201: {
                 headers: {
@@ -9794,18 +7917,18 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["ServiceAccount"];
+                    "application/json": components["schemas"]["Account"];
                 };
             };
             default: components["responses"]["Problem"];
         };
     };
-    getServiceAccount: {
+    getAccount: {
         parameters: {
             query?: never;
             header?: never;
             path: {
-                service_account: components["parameters"]["ServiceAccount"];
+                account: components["parameters"]["Account"];
             };
             cookie?: never;
         };
@@ -9819,226 +7942,73 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["ServiceAccount"];
+                    "application/json": components["schemas"]["Account"];
                 };
             };
             default: components["responses"]["Problem"];
         };
     };
-    deleteServiceAccount: {
-        parameters: {
-            query?: never;
-            header?: {
-                "If-Match"?: components["parameters"]["IfMatch"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                service_account: components["parameters"]["ServiceAccount"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description Done */
-            204: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content?: never;
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    updateServiceAccount: {
-        parameters: {
-            query?: never;
-            header?: {
-                "If-Match"?: components["parameters"]["IfMatch"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                service_account: components["parameters"]["ServiceAccount"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/merge-patch+json": components["schemas"]["ServiceAccountPatch"];
-            };
-        };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["ServiceAccount"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listServiceAccountTokens: {
+    deleteAccount: {
         parameters: {
             query?: {
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
             };
-            header?: never;
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
             path: {
-                service_account: components["parameters"]["ServiceAccount"];
+                account: components["parameters"]["Account"];
             };
             cookie?: never;
         };
         requestBody?: never;
         responses: {
-            /** @description OK */
+            /** @description Dry run */
             200: {
                 headers: {
-                    "X-Request-Id"?: string;
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["ApiTokenPage"];
+                    "application/json": components["schemas"]["DryRun"];
                 };
             };
-            default: components["responses"]["Problem"];
-        };
-    };
-    createServiceAccountToken: {
-        parameters: {
-            query?: never;
-            header: {
-                /** @description A repeat gets the metadata again without the secret. */
-                "Idempotency-Key": components["parameters"]["IdemKeyRequired"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                service_account: components["parameters"]["ServiceAccount"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["ApiTokenCreate"];
-            };
-        };
-        responses: {
-            /** @description Created */
-            201: {
+            /** @description Accepted */
+            202: {
                 headers: {
                     "X-Request-Id"?: string;
                     Location?: string;
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["ApiTokenResult"];
+                    "application/json": components["schemas"]["Operation"];
                 };
             };
             default: components["responses"]["Problem"];
         };
     };
-    listTokens: {
+    updateAccount: {
         parameters: {
             query?: {
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
             };
-            header?: never;
-            path: {
-                org: components["parameters"]["Org"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["ApiTokenPage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getToken: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path: {
-                token: components["parameters"]["Token"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["ApiToken"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    revokeToken: {
-        parameters: {
-            query?: never;
             header?: {
                 "If-Match"?: components["parameters"]["IfMatch"];
                 /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
                 "X-CSRF-Token"?: components["parameters"]["Csrf"];
             };
             path: {
-                token: components["parameters"]["Token"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description Done */
-            204: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content?: never;
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    updateToken: {
-        parameters: {
-            query?: never;
-            header?: {
-                "If-Match"?: components["parameters"]["IfMatch"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                token: components["parameters"]["Token"];
+                account: components["parameters"]["Account"];
             };
             cookie?: never;
         };
         requestBody: {
             content: {
-                "application/merge-patch+json": components["schemas"]["ApiTokenPatch"];
+                "application/merge-patch+json": components["schemas"]["AccountPatch"];
             };
         };
         responses: {
@@ -10050,54 +8020,19 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["ApiToken"];
+                    "application/json": components["schemas"]["Account"] | components["schemas"]["DryRun"];
                 };
             };
             default: components["responses"]["Problem"];
         };
     };
-    rotateToken: {
+    getConnectInfo: {
         parameters: {
             query?: never;
-            header: {
-                /** @description A repeat gets the metadata again without the secret. */
-                "Idempotency-Key": components["parameters"]["IdemKeyRequired"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                token: components["parameters"]["Token"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["ApiTokenRotate"];
-            };
-        };
-        responses: {
-            /** @description Created */
-            201: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    Location?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["ApiTokenResult"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listPersonalTokens: {
-        parameters: {
-            query?: {
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-            };
             header?: never;
-            path?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
             cookie?: never;
         };
         requestBody?: never;
@@ -10109,50 +8044,18 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["ApiTokenPage"];
+                    "application/json": components["schemas"]["ConnectInfo"];
                 };
             };
             default: components["responses"]["Problem"];
         };
     };
-    createPersonalToken: {
-        parameters: {
-            query?: never;
-            header: {
-                /** @description A repeat gets the metadata again without the secret. */
-                "Idempotency-Key": components["parameters"]["IdemKeyRequired"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path?: never;
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["PersonalTokenCreate"];
-            };
-        };
-        responses: {
-            /** @description Created */
-            201: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    Location?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["ApiTokenResult"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getPersonalToken: {
+    getOnboarding: {
         parameters: {
             query?: never;
             header?: never;
             path: {
-                token: components["parameters"]["Token"];
+                account: components["parameters"]["Account"];
             };
             cookie?: never;
         };
@@ -10162,71 +8065,37 @@ export interface operations {
             200: {
                 headers: {
                     "X-Request-Id"?: string;
-                    ETag?: string;
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["ApiToken"];
+                    "application/json": components["schemas"]["Onboarding"];
                 };
             };
             default: components["responses"]["Problem"];
         };
     };
-    revokePersonalToken: {
+    dismissOnboarding: {
         parameters: {
             query?: never;
             header?: {
-                "If-Match"?: components["parameters"]["IfMatch"];
                 /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
                 "X-CSRF-Token"?: components["parameters"]["Csrf"];
             };
             path: {
-                token: components["parameters"]["Token"];
+                account: components["parameters"]["Account"];
             };
             cookie?: never;
         };
         requestBody?: never;
         responses: {
-            /** @description Done */
-            204: {
+            /** @description OK */
+            200: {
                 headers: {
                     "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content?: never;
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    rotatePersonalToken: {
-        parameters: {
-            query?: never;
-            header: {
-                /** @description A repeat gets the metadata again without the secret. */
-                "Idempotency-Key": components["parameters"]["IdemKeyRequired"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                token: components["parameters"]["Token"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["ApiTokenRotate"];
-            };
-        };
-        responses: {
-            /** @description Created */
-            201: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    Location?: string;
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["ApiTokenResult"];
+                    "application/json": components["schemas"]["Onboarding"];
                 };
             };
             default: components["responses"]["Problem"];
@@ -10270,1792 +8139,6 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["Operation"];
                 };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listExports: {
-        parameters: {
-            query?: {
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-                /** @description Only the one of this name. */
-                "filter[name]"?: components["parameters"]["FilterName"];
-            };
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["ExportPage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    createExport: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["ExportCreate"];
-            };
-        };
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
-            /** @description Created */
-            201: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    Location?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Export"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getExport: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path: {
-                export: components["parameters"]["Export"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Export"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    deleteExport: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header: {
-                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
-                "If-Match": components["parameters"]["IfMatchRequired"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                export: components["parameters"]["Export"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
-            /** @description Done */
-            204: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content?: never;
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    updateExport: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header: {
-                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
-                "If-Match": components["parameters"]["IfMatchRequired"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                export: components["parameters"]["Export"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/merge-patch+json": components["schemas"]["ExportPatch"];
-            };
-        };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Export"] | components["schemas"]["DryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listShares: {
-        parameters: {
-            query?: {
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-            };
-            header?: never;
-            path: {
-                export: components["parameters"]["Export"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["SharePage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    createShare: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                export: components["parameters"]["Export"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["ShareCreate"];
-            };
-        };
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
-            /** @description Created */
-            201: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    Location?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Share"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getShare: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path: {
-                share: components["parameters"]["Share"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Share"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    deleteShare: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header: {
-                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
-                "If-Match": components["parameters"]["IfMatchRequired"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                share: components["parameters"]["Share"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
-            /** @description Done */
-            204: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content?: never;
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listOffers: {
-        parameters: {
-            query?: {
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-            };
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["OfferPage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getOffer: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-                share: components["parameters"]["Share"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Offer"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    acceptOffer: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                share: components["parameters"]["Share"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Offer"] | components["schemas"]["DryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    declineOffer: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                share: components["parameters"]["Share"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Offer"] | components["schemas"]["DryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listImports: {
-        parameters: {
-            query?: {
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-                /** @description Only the one of this name. */
-                "filter[name]"?: components["parameters"]["FilterName"];
-            };
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["ImportPage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    createImport: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["ImportCreate"];
-            };
-        };
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
-            /** @description Created */
-            201: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    Location?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Import"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getImport: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path: {
-                import: components["parameters"]["Import"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Import"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    deleteImport: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header: {
-                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
-                "If-Match": components["parameters"]["IfMatchRequired"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                import: components["parameters"]["Import"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
-            /** @description Done */
-            204: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content?: never;
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    updateImport: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header: {
-                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
-                "If-Match": components["parameters"]["IfMatchRequired"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                import: components["parameters"]["Import"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/merge-patch+json": components["schemas"]["ImportPatch"];
-            };
-        };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Import"] | components["schemas"]["DryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listRevocations: {
-        parameters: {
-            query?: {
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-            };
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["RevocationPage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    createRevocation: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["RevocationCreate"];
-            };
-        };
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
-            /** @description Created */
-            201: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    Location?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Revocation"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getRevocation: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-                nkey: components["parameters"]["Nkey"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Revocation"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    deleteRevocation: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                nkey: components["parameters"]["Nkey"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
-            /** @description Done */
-            204: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content?: never;
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    rotateCredential: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header: {
-                /** @description A repeat gets the metadata again without the secret. */
-                "Idempotency-Key": components["parameters"]["IdemKeyRequired"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                user: components["parameters"]["User"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["RotateCredentialRequest"];
-            };
-        };
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
-            /** @description Created */
-            201: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    Location?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["IssueResult"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getIssuance: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path: {
-                issuance: components["parameters"]["Issuance"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Issuance"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    revokeIssuance: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                issuance: components["parameters"]["Issuance"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["RevokeRequest"];
-            };
-        };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Issuance"] | components["schemas"]["DryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    rotateSigningKey: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                group: components["parameters"]["Group"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["RotateKeyRequest"];
-            };
-        };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["SigningKeyGroup"] | components["schemas"]["DryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listDeletedStreams: {
-        parameters: {
-            query?: {
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-            };
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DeletedStreamPage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    restoreStream: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Stream"] | components["schemas"]["DryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    pauseConsumer: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-                consumer: components["parameters"]["ConsumerN"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["PauseRequest"];
-            };
-        };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Consumer"] | components["schemas"]["DryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    resumeConsumer: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-                consumer: components["parameters"]["ConsumerN"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Consumer"] | components["schemas"]["DryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    resetConsumer: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-                consumer: components["parameters"]["ConsumerN"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["ResetRequest"];
-            };
-        };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Consumer"] | components["schemas"]["DryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    unpinConsumer: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-                consumer: components["parameters"]["ConsumerN"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["UnpinRequest"];
-            };
-        };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Consumer"] | components["schemas"]["DryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listKvBuckets: {
-        parameters: {
-            query?: {
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-                /** @description Without it the list is 503 `unavailable` while a stream or bucket of the account has no leader. With it such a one is listed with `cluster.leader` null; its counts are not known and given as 0, and without a quorum of the cluster the list may be old. For showing, not for deciding. */
-                allow_stale?: components["parameters"]["AllowStale"];
-                /** @description Adds `status` to each row. It is null where the broker does not answer within 3 s. */
-                include_status?: components["parameters"]["IncludeStatus"];
-            };
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["KvBucketPage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    createKvBucket: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-                /** @description When a deleted stream of this name can still be restored, delete that for good first. Otherwise: 409 already_exists. */
-                replace_deleted?: components["parameters"]["ReplaceDeleted"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["KvBucketCreate"];
-            };
-        };
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
-            /** @description Created */
-            201: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    Location?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["KvBucket"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getKvBucket: {
-        parameters: {
-            query?: {
-                /** @description Adds `status` to each row. It is null where the broker does not answer within 3 s. */
-                include_status?: components["parameters"]["IncludeStatus"];
-            };
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-                bucket: components["parameters"]["Bucket"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["KvBucket"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    deleteKvBucket: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-                /** @description Delete for good, without the time to restore. Works on what is deleted already. */
-                permanent?: components["parameters"]["Permanent"];
-            };
-            header: {
-                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
-                "If-Match": components["parameters"]["IfMatchRequired"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                bucket: components["parameters"]["Bucket"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
-            /** @description Done */
-            204: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content?: never;
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    updateKvBucket: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header: {
-                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
-                "If-Match": components["parameters"]["IfMatchRequired"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                bucket: components["parameters"]["Bucket"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/merge-patch+json": components["schemas"]["KvBucketPatch"];
-            };
-        };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["KvBucket"] | components["schemas"]["DryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    restoreKvBucket: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                bucket: components["parameters"]["Bucket"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["KvBucket"] | components["schemas"]["DryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listKvKeys: {
-        parameters: {
-            query?: {
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-                /** @description Keys with wildcards, such as `orders.>`; default all. */
-                filter?: string;
-            };
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-                bucket: components["parameters"]["Bucket"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["KvKeyPage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getKvEntry: {
-        parameters: {
-            query?: {
-                /** @description An earlier value that history keeps. */
-                revision?: string;
-            };
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-                bucket: components["parameters"]["Bucket"];
-                key: components["parameters"]["Key"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["KvEntry"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    putKvEntry: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                "If-Match"?: components["parameters"]["IfMatch"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                bucket: components["parameters"]["Bucket"];
-                key: components["parameters"]["Key"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["KvEntryPut"];
-            };
-        };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["KvEntry"] | components["schemas"]["DryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    deleteKvEntry: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-                /** @description Remove the key's history too. */
-                purge?: boolean;
-            };
-            header?: {
-                "If-Match"?: components["parameters"]["IfMatch"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                bucket: components["parameters"]["Bucket"];
-                key: components["parameters"]["Key"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
-            /** @description Done */
-            204: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content?: never;
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listObjectBuckets: {
-        parameters: {
-            query?: {
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-                /** @description Without it the list is 503 `unavailable` while a stream or bucket of the account has no leader. With it such a one is listed with `cluster.leader` null; its counts are not known and given as 0, and without a quorum of the cluster the list may be old. For showing, not for deciding. */
-                allow_stale?: components["parameters"]["AllowStale"];
-            };
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["ObjectBucketPage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    createObjectBucket: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-                /** @description When a deleted stream of this name can still be restored, delete that for good first. Otherwise: 409 already_exists. */
-                replace_deleted?: components["parameters"]["ReplaceDeleted"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["ObjectBucketCreate"];
-            };
-        };
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
-            /** @description Created */
-            201: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    Location?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["ObjectBucket"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getObjectBucket: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-                bucket: components["parameters"]["Bucket"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["ObjectBucket"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    deleteObjectBucket: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-                /** @description Delete for good, without the time to restore. Works on what is deleted already. */
-                permanent?: components["parameters"]["Permanent"];
-            };
-            header: {
-                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
-                "If-Match": components["parameters"]["IfMatchRequired"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                bucket: components["parameters"]["Bucket"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
-            /** @description Done */
-            204: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content?: never;
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    updateObjectBucket: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header: {
-                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
-                "If-Match": components["parameters"]["IfMatchRequired"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                bucket: components["parameters"]["Bucket"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/merge-patch+json": components["schemas"]["ObjectBucketPatch"];
-            };
-        };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["ObjectBucket"] | components["schemas"]["DryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    restoreObjectBucket: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                bucket: components["parameters"]["Bucket"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["ObjectBucket"] | components["schemas"]["DryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listObjects: {
-        parameters: {
-            query?: {
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-            };
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-                bucket: components["parameters"]["Bucket"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["ObjectItemPage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getObject: {
-        parameters: {
-            query?: {
-                /** @description Takes the place of the name in the path (send `-` there), for names such as `..` that a path cannot carry. */
-                name?: string;
-            };
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-                bucket: components["parameters"]["Bucket"];
-                item: components["parameters"]["Item"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["ObjectItem"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    deleteObject: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-                /** @description Takes the place of the name in the path (send `-` there), for names such as `..` that a path cannot carry. */
-                name?: string;
-            };
-            header?: {
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                bucket: components["parameters"]["Bucket"];
-                item: components["parameters"]["Item"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
-            /** @description Done */
-            204: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content?: never;
             };
             default: components["responses"]["Problem"];
         };
@@ -12107,109 +8190,6 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["OperationPage"];
                 };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getCluster: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Cluster"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    requestPasswordReset: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["PasswordResetRequest"];
-            };
-        };
-        responses: {
-            /** @description Accepted */
-            202: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["PasswordResetSent"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    confirmPasswordReset: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path?: never;
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["PasswordResetConfirm"];
-            };
-        };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["PasswordResetDone"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    deleteMe: {
-        parameters: {
-            query?: never;
-            header?: {
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path?: never;
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["MeDelete"];
-            };
-        };
-        responses: {
-            /** @description Done */
-            204: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content?: never;
             };
             default: components["responses"]["Problem"];
         };
@@ -12967,6 +8947,3977 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    listConsumers: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+                /** @description Adds `status` to each row. It is null where the broker does not answer within 3 s. */
+                include_status?: components["parameters"]["IncludeStatus"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ConsumerPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createConsumer: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ConsumerCreate"];
+            };
+        };
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ConsumerDryRun"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Consumer"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getConsumer: {
+        parameters: {
+            query?: {
+                /** @description Adds `status` to each row. It is null where the broker does not answer within 3 s. */
+                include_status?: components["parameters"]["IncludeStatus"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+                consumer: components["parameters"]["ConsumerN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Consumer"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteConsumer: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+                consumer: components["parameters"]["ConsumerN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ConsumerDeleteDryRun"];
+                };
+            };
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    updateConsumer: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+                consumer: components["parameters"]["ConsumerN"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/merge-patch+json": components["schemas"]["ConsumerPatch"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Consumer"] | components["schemas"]["ConsumerDryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    pauseConsumer: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+                consumer: components["parameters"]["ConsumerN"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["PauseRequest"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Consumer"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    resumeConsumer: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+                consumer: components["parameters"]["ConsumerN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Consumer"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    resetConsumer: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+                consumer: components["parameters"]["ConsumerN"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ResetRequest"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Consumer"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    unpinConsumer: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+                consumer: components["parameters"]["ConsumerN"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["UnpinRequest"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Consumer"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getConsumerStatus: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+                consumer: components["parameters"]["ConsumerN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ConsumerStatus"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listPendingMessages: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+                consumer: components["parameters"]["ConsumerN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PendingMessagePage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listDeadLetterConsumers: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DeadLetterConsumerPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listUsers: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+                /** @description Only the one of this name. */
+                "filter[name]"?: components["parameters"]["FilterName"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["UserPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createUser: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["UserCreate"];
+            };
+        };
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["User"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getUser: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                user: components["parameters"]["User"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["User"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteUser: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                user: components["parameters"]["User"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    updateUser: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                user: components["parameters"]["User"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/merge-patch+json": components["schemas"]["UserPatch"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["User"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    issueCredential: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description A repeat gets the metadata again without the secret. */
+                "Idempotency-Key": components["parameters"]["IdemKeyRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                user: components["parameters"]["User"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["IssueRequest"];
+            };
+        };
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["IssueResult"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    revokeUser: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                user: components["parameters"]["User"];
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["RevokeRequest"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["User"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listUserIssuances: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                user: components["parameters"]["User"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["IssuancePage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listAccountIssuances: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["IssuancePage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createCredential: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description A repeat gets the metadata again without the secret. */
+                "Idempotency-Key": components["parameters"]["IdemKeyRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["CredentialCreate"];
+            };
+        };
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CredentialResult"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listRevocations: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RevocationPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createRevocation: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["RevocationCreate"];
+            };
+        };
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Revocation"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getRevocation: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                nkey: components["parameters"]["Nkey"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Revocation"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteRevocation: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                nkey: components["parameters"]["Nkey"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    rotateCredential: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description A repeat gets the metadata again without the secret. */
+                "Idempotency-Key": components["parameters"]["IdemKeyRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                user: components["parameters"]["User"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["RotateCredentialRequest"];
+            };
+        };
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["IssueResult"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getIssuance: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                issuance: components["parameters"]["Issuance"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Issuance"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    revokeIssuance: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                issuance: components["parameters"]["Issuance"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["RevokeRequest"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Issuance"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    setUpDeadLetters: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+                consumer: components["parameters"]["ConsumerN"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["DeadLetterSetup"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DeadLetterSetupResult"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    redriveDeadLetters: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+                consumer: components["parameters"]["ConsumerN"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["RedriveRequest"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Redrive"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    cancelRedrive: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+                consumer: components["parameters"]["ConsumerN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ConsumerStatus"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listDeadLetters: {
+        parameters: {
+            query?: {
+                /** @description Only those from this stream. */
+                stream?: string;
+                /** @description Only those of this consumer. */
+                consumer?: string;
+                /** @description Only those with this reason. */
+                reason?: "max_deliver" | "terminated";
+                /** @description Looks only in this stream, which may be any. */
+                dead_letter_stream?: string;
+                /** @description Bytes of payload shown of each message. */
+                max_payload?: number;
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DeadLetterPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    discardDeadLetters: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["DiscardRequest"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DiscardResult"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listSigningKeyGroups: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+                /** @description Only the one of this name. */
+                "filter[name]"?: components["parameters"]["FilterName"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SigningKeyGroupPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createSigningKeyGroup: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SigningKeyGroupCreate"];
+            };
+        };
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SigningKeyGroup"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getSigningKeyGroup: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                group: components["parameters"]["Group"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SigningKeyGroup"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteSigningKeyGroup: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                group: components["parameters"]["Group"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    updateSigningKeyGroup: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                group: components["parameters"]["Group"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/merge-patch+json": components["schemas"]["SigningKeyGroupPatch"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SigningKeyGroup"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    rotateSigningKey: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                group: components["parameters"]["Group"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["RotateKeyRequest"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SigningKeyGroup"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listKvBuckets: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+                /** @description Without it the list is 503 `unavailable` while a stream or bucket of the account has no leader. With it such a one is listed with `cluster.leader` null; its counts are not known and given as 0, and without a quorum of the cluster the list may be old. For showing, not for deciding. */
+                allow_stale?: components["parameters"]["AllowStale"];
+                /** @description Adds `status` to each row. It is null where the broker does not answer within 3 s. */
+                include_status?: components["parameters"]["IncludeStatus"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["KvBucketPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createKvBucket: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+                /** @description When a deleted stream of this name can still be restored, delete that for good first. Otherwise: 409 already_exists. */
+                replace_deleted?: components["parameters"]["ReplaceDeleted"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["KvBucketCreate"];
+            };
+        };
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["KvBucket"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getKvBucket: {
+        parameters: {
+            query?: {
+                /** @description Adds `status` to each row. It is null where the broker does not answer within 3 s. */
+                include_status?: components["parameters"]["IncludeStatus"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                bucket: components["parameters"]["Bucket"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["KvBucket"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteKvBucket: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+                /** @description Delete for good, without the time to restore. Works on what is deleted already. */
+                permanent?: components["parameters"]["Permanent"];
+            };
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                bucket: components["parameters"]["Bucket"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    updateKvBucket: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                bucket: components["parameters"]["Bucket"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/merge-patch+json": components["schemas"]["KvBucketPatch"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["KvBucket"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    restoreKvBucket: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                bucket: components["parameters"]["Bucket"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["KvBucket"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listKvKeys: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+                /** @description Keys with wildcards, such as `orders.>`; default all. */
+                filter?: string;
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                bucket: components["parameters"]["Bucket"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["KvKeyPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getKvEntry: {
+        parameters: {
+            query?: {
+                /** @description An earlier value that history keeps. */
+                revision?: string;
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                bucket: components["parameters"]["Bucket"];
+                key: components["parameters"]["Key"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["KvEntry"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    putKvEntry: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                "If-Match"?: components["parameters"]["IfMatch"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                bucket: components["parameters"]["Bucket"];
+                key: components["parameters"]["Key"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["KvEntryPut"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["KvEntry"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteKvEntry: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+                /** @description Remove the key's history too. */
+                purge?: boolean;
+            };
+            header?: {
+                "If-Match"?: components["parameters"]["IfMatch"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                bucket: components["parameters"]["Bucket"];
+                key: components["parameters"]["Key"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getKvBucketStatus: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                bucket: components["parameters"]["Bucket"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StreamStatus"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listMessages: {
+        parameters: {
+            query?: {
+                /** @description From this sequence, oldest first. */
+                start_seq?: string;
+                /** @description The newest n messages, newest first; `page.next` goes to older ones. */
+                last?: number;
+                /** @description Only these subjects; wildcards allowed. */
+                subject?: string;
+                max_payload?: number;
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MessagePage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getMessage: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+                seq: components["parameters"]["Seq"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Message"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteMessage: {
+        parameters: {
+            query?: {
+                /** @description Overwrite the bytes on disk. */
+                erase?: boolean;
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+                seq: components["parameters"]["Seq"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listObjectBuckets: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+                /** @description Without it the list is 503 `unavailable` while a stream or bucket of the account has no leader. With it such a one is listed with `cluster.leader` null; its counts are not known and given as 0, and without a quorum of the cluster the list may be old. For showing, not for deciding. */
+                allow_stale?: components["parameters"]["AllowStale"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ObjectBucketPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createObjectBucket: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+                /** @description When a deleted stream of this name can still be restored, delete that for good first. Otherwise: 409 already_exists. */
+                replace_deleted?: components["parameters"]["ReplaceDeleted"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ObjectBucketCreate"];
+            };
+        };
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ObjectBucket"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getObjectBucket: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                bucket: components["parameters"]["Bucket"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ObjectBucket"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteObjectBucket: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+                /** @description Delete for good, without the time to restore. Works on what is deleted already. */
+                permanent?: components["parameters"]["Permanent"];
+            };
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                bucket: components["parameters"]["Bucket"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    updateObjectBucket: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                bucket: components["parameters"]["Bucket"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/merge-patch+json": components["schemas"]["ObjectBucketPatch"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ObjectBucket"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    restoreObjectBucket: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                bucket: components["parameters"]["Bucket"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ObjectBucket"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listObjects: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                bucket: components["parameters"]["Bucket"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ObjectItemPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getObject: {
+        parameters: {
+            query?: {
+                /** @description Takes the place of the name in the path (send `-` there), for names such as `..` that a path cannot carry. */
+                name?: string;
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                bucket: components["parameters"]["Bucket"];
+                item: components["parameters"]["Item"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ObjectItem"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteObject: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+                /** @description Takes the place of the name in the path (send `-` there), for names such as `..` that a path cannot carry. */
+                name?: string;
+            };
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                bucket: components["parameters"]["Bucket"];
+                item: components["parameters"]["Item"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listOrganizations: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["OrganizationPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createOrganization: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["OrganizationCreate"];
+            };
+        };
+        responses: {
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Organization"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getOrganization: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Organization"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    updateOrganization: {
+        parameters: {
+            query?: never;
+            header?: {
+                "If-Match"?: components["parameters"]["IfMatch"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/merge-patch+json": components["schemas"]["OrganizationPatch"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Organization"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listAuditEvents: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+                "filter[action]"?: string;
+                /** @description Exact path. */
+                "filter[resource]"?: string;
+                "filter[time][gte]"?: string;
+                "filter[time][lt]"?: string;
+            };
+            header?: never;
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AuditEventPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listProjects: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+                /** @description Only the one of this name. */
+                "filter[name]"?: components["parameters"]["FilterName"];
+            };
+            header?: never;
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ProjectPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createProject: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ProjectCreate"];
+            };
+        };
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Project"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getProject: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                project: components["parameters"]["Project"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Project"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteProject: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                "If-Match"?: components["parameters"]["IfMatch"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                project: components["parameters"]["Project"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    updateProject: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                "If-Match"?: components["parameters"]["IfMatch"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                project: components["parameters"]["Project"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/merge-patch+json": components["schemas"]["ProjectPatch"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Project"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listSchedules: {
+        parameters: {
+            query?: {
+                /** @description Only these subjects; wildcards allowed. */
+                filter?: string;
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SchedulePage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createSchedule: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ScheduleCreate"];
+            };
+        };
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Schedule"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getSchedule: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+                subject: components["parameters"]["Subject"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Schedule"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    cancelSchedule: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+                subject: components["parameters"]["Subject"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listCounters: {
+        parameters: {
+            query?: {
+                /** @description Only these subjects; wildcards allowed. */
+                filter?: string;
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["CounterPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    addToCounter: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["CounterAdd"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Counter"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getCounter: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+                subject: components["parameters"]["Subject"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Counter"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    login: {
+        parameters: {
+            query?: {
+                /** @description Path to come back to. */
+                redirect?: string;
+                login_hint?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description To the identity provider, and at the end to `redirect` */
+            302: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            /** @description Signed in: to `redirect` */
+            303: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+        };
+    };
+    logout: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LogoutResult"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getMe: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Me"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getOpenApi: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": Record<string, never>;
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteMe: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["MeDelete"];
+            };
+        };
+        responses: {
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listExports: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+                /** @description Only the one of this name. */
+                "filter[name]"?: components["parameters"]["FilterName"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ExportPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createExport: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ExportCreate"];
+            };
+        };
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Export"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getExport: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                export: components["parameters"]["Export"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Export"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteExport: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                export: components["parameters"]["Export"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    updateExport: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                export: components["parameters"]["Export"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/merge-patch+json": components["schemas"]["ExportPatch"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Export"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listShares: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                export: components["parameters"]["Export"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SharePage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createShare: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                export: components["parameters"]["Export"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ShareCreate"];
+            };
+        };
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Share"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getShare: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                share: components["parameters"]["Share"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Share"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteShare: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                share: components["parameters"]["Share"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listOffers: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["OfferPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getOffer: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                share: components["parameters"]["Share"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Offer"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    acceptOffer: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                share: components["parameters"]["Share"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Offer"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    declineOffer: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                share: components["parameters"]["Share"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Offer"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listImports: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+                /** @description Only the one of this name. */
+                "filter[name]"?: components["parameters"]["FilterName"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ImportPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createImport: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ImportCreate"];
+            };
+        };
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Import"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getImport: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                import: components["parameters"]["Import"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Import"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteImport: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                import: components["parameters"]["Import"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    updateImport: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                import: components["parameters"]["Import"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/merge-patch+json": components["schemas"]["ImportPatch"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Import"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listStreamShares: {
+        parameters: {
+            query?: {
+                /** @description Only those of this stream. */
+                stream?: string;
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StreamSharePage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createStreamShare: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["StreamShareCreate"];
+            };
+        };
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StreamShare"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getStreamShare: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                stream_share: components["parameters"]["StreamShare"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StreamShare"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteStreamShare: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                stream_share: components["parameters"]["StreamShare"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listStreamOffers: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StreamOfferPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getStreamOffer: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream_share: components["parameters"]["StreamShare"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StreamOffer"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    acceptStreamOffer: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream_share: components["parameters"]["StreamShare"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["StreamOfferAccept"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StreamOffer"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    declineStreamOffer: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream_share: components["parameters"]["StreamShare"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StreamOffer"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createSignup: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SignupRequest"];
+            };
+        };
+        responses: {
+            /** @description Accepted */
+            202: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Signup"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    verifySignup: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                signup: components["parameters"]["SignupId"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SignupVerifyRequest"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SignupVerified"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    verifySignupLink: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SignupVerifyLinkRequest"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SignupVerified"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    signUpByInvitation: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["SignupByInvitationRequest"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SignupVerified"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    resendSignup: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                signup: components["parameters"]["SignupId"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Accepted */
+            202: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Signup"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    requestPasswordReset: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["PasswordResetRequest"];
+            };
+        };
+        responses: {
+            /** @description Accepted */
+            202: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PasswordResetSent"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    confirmPasswordReset: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["PasswordResetConfirm"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PasswordResetDone"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     listTenants: {
         parameters: {
             query?: {
@@ -13468,6 +13419,351 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    listStreams: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+                /** @description Only streams that keep this subject. */
+                subject?: string;
+                /** @description Without it the list is 503 `unavailable` while a stream or bucket of the account has no leader. With it such a one is listed with `cluster.leader` null; its counts are not known and given as 0, and without a quorum of the cluster the list may be old. For showing, not for deciding. */
+                allow_stale?: components["parameters"]["AllowStale"];
+                /** @description False leaves out the streams that keep key-value and object buckets (`KV_…`, `OBJ_…`). */
+                include_buckets?: boolean;
+                /** @description Adds `status` to each row. It is null where the broker does not answer within 3 s. */
+                include_status?: components["parameters"]["IncludeStatus"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StreamPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createStream: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+                /** @description When a deleted stream of this name can still be restored, delete that for good first. Otherwise: 409 already_exists. */
+                replace_deleted?: components["parameters"]["ReplaceDeleted"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["StreamCreate"];
+            };
+        };
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StreamDryRun"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Stream"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getStream: {
+        parameters: {
+            query?: {
+                /** @description Adds `status` to each row. It is null where the broker does not answer within 3 s. */
+                include_status?: components["parameters"]["IncludeStatus"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Stream"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteStream: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+                /** @description Delete for good, without the time to restore. Works on what is deleted already. */
+                permanent?: components["parameters"]["Permanent"];
+            };
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DeleteDryRun"];
+                };
+            };
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    updateStream: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/merge-patch+json": components["schemas"]["StreamPatch"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Stream"] | components["schemas"]["StreamDryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    purgeStream: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["PurgeRequest"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PurgeResult"] | components["schemas"]["PurgeDryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listSubjects: {
+        parameters: {
+            query?: {
+                /** @description Wildcards allowed; default >. */
+                filter?: string;
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["SubjectPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listDeletedStreams: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DeletedStreamPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    restoreStream: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Stream"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getCluster: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Cluster"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     getStreamStatus: {
         parameters: {
             query?: never;
@@ -13493,43 +13789,15 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
-    getKvBucketStatus: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-                bucket: components["parameters"]["Bucket"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["StreamStatus"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listSchedules: {
+    listServiceAccounts: {
         parameters: {
             query?: {
-                /** @description Only these subjects; wildcards allowed. */
-                filter?: string;
                 "page[size]"?: components["parameters"]["PageSize"];
                 "page[after]"?: components["parameters"]["PageAfter"];
             };
             header?: never;
             path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
+                org: components["parameters"]["Org"];
             };
             cookie?: never;
         };
@@ -13542,18 +13810,15 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["SchedulePage"];
+                    "application/json": components["schemas"]["ServiceAccountPage"];
                 };
             };
             default: components["responses"]["Problem"];
         };
     };
-    createSchedule: {
+    createServiceAccount: {
         parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
+            query?: never;
             header?: {
                 /** @description A repeat with the same key and body gets the first answer again (48 h). */
                 "Idempotency-Key"?: components["parameters"]["IdemKey"];
@@ -13561,48 +13826,37 @@ export interface operations {
                 "X-CSRF-Token"?: components["parameters"]["Csrf"];
             };
             path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
+                org: components["parameters"]["Org"];
             };
             cookie?: never;
         };
         requestBody: {
             content: {
-                "application/json": components["schemas"]["ScheduleCreate"];
+                "application/json": components["schemas"]["ServiceAccountCreate"];
             };
         };
         responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
             /** @description Created */
             201: {
                 headers: {
                     "X-Request-Id"?: string;
+                    ETag?: string;
                     Location?: string;
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["Schedule"];
+                    "application/json": components["schemas"]["ServiceAccount"];
                 };
             };
             default: components["responses"]["Problem"];
         };
     };
-    getSchedule: {
+    getServiceAccount: {
         parameters: {
             query?: never;
             header?: never;
             path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-                subject: components["parameters"]["Subject"];
+                service_account: components["parameters"]["ServiceAccount"];
             };
             cookie?: never;
         };
@@ -13612,43 +13866,31 @@ export interface operations {
             200: {
                 headers: {
                     "X-Request-Id"?: string;
+                    ETag?: string;
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["Schedule"];
+                    "application/json": components["schemas"]["ServiceAccount"];
                 };
             };
             default: components["responses"]["Problem"];
         };
     };
-    cancelSchedule: {
+    deleteServiceAccount: {
         parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
+            query?: never;
             header?: {
+                "If-Match"?: components["parameters"]["IfMatch"];
                 /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
                 "X-CSRF-Token"?: components["parameters"]["Csrf"];
             };
             path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-                subject: components["parameters"]["Subject"];
+                service_account: components["parameters"]["ServiceAccount"];
             };
             cookie?: never;
         };
         requestBody?: never;
         responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
             /** @description Done */
             204: {
                 headers: {
@@ -13660,450 +13902,24 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
-    listCounters: {
-        parameters: {
-            query?: {
-                /** @description Only these subjects; wildcards allowed. */
-                filter?: string;
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-            };
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["CounterPage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    addToCounter: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["CounterAdd"];
-            };
-        };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Counter"] | components["schemas"]["DryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getCounter: {
+    updateServiceAccount: {
         parameters: {
             query?: never;
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-                subject: components["parameters"]["Subject"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Counter"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getConsumerStatus: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-                consumer: components["parameters"]["ConsumerN"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["ConsumerStatus"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listPendingMessages: {
-        parameters: {
-            query?: {
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-            };
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-                consumer: components["parameters"]["ConsumerN"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["PendingMessagePage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    setUpDeadLetters: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
             header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                "If-Match"?: components["parameters"]["IfMatch"];
                 /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
                 "X-CSRF-Token"?: components["parameters"]["Csrf"];
             };
             path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-                consumer: components["parameters"]["ConsumerN"];
+                service_account: components["parameters"]["ServiceAccount"];
             };
             cookie?: never;
         };
         requestBody: {
             content: {
-                "application/json": components["schemas"]["DeadLetterSetup"];
+                "application/merge-patch+json": components["schemas"]["ServiceAccountPatch"];
             };
         };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DeadLetterSetupResult"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    redriveDeadLetters: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-                consumer: components["parameters"]["ConsumerN"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["RedriveRequest"];
-            };
-        };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["Redrive"] | components["schemas"]["DryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    cancelRedrive: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
-                consumer: components["parameters"]["ConsumerN"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["ConsumerStatus"] | components["schemas"]["DryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listDeadLetterConsumers: {
-        parameters: {
-            query?: {
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-            };
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DeadLetterConsumerPage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listDeadLetters: {
-        parameters: {
-            query?: {
-                /** @description Only those from this stream. */
-                stream?: string;
-                /** @description Only those of this consumer. */
-                consumer?: string;
-                /** @description Only those with this reason. */
-                reason?: "max_deliver" | "terminated";
-                /** @description Looks only in this stream, which may be any. */
-                dead_letter_stream?: string;
-                /** @description Bytes of payload shown of each message. */
-                max_payload?: number;
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-            };
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DeadLetterPage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    discardDeadLetters: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["DiscardRequest"];
-            };
-        };
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DiscardResult"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    listStreamShares: {
-        parameters: {
-            query?: {
-                /** @description Only those of this stream. */
-                stream?: string;
-                "page[size]"?: components["parameters"]["PageSize"];
-                "page[after]"?: components["parameters"]["PageAfter"];
-            };
-            header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["StreamSharePage"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    createStreamShare: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-            };
-            cookie?: never;
-        };
-        requestBody: {
-            content: {
-                "application/json": components["schemas"]["StreamShareCreate"];
-            };
-        };
-        responses: {
-            /** @description Dry run */
-            200: {
-                headers: {
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["DryRun"];
-                };
-            };
-            /** @description Created */
-            201: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    Location?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["StreamShare"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    getStreamShare: {
-        parameters: {
-            query?: never;
-            header?: never;
-            path: {
-                stream_share: components["parameters"]["StreamShare"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
         responses: {
             /** @description OK */
             200: {
@@ -14113,40 +13929,140 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["StreamShare"];
+                    "application/json": components["schemas"]["ServiceAccount"];
                 };
             };
             default: components["responses"]["Problem"];
         };
     };
-    deleteStreamShare: {
+    listServiceAccountTokens: {
         parameters: {
             query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
             };
+            header?: never;
+            path: {
+                service_account: components["parameters"]["ServiceAccount"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ApiTokenPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createServiceAccountToken: {
+        parameters: {
+            query?: never;
             header: {
-                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
-                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description A repeat gets the metadata again without the secret. */
+                "Idempotency-Key": components["parameters"]["IdemKeyRequired"];
                 /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
                 "X-CSRF-Token"?: components["parameters"]["Csrf"];
             };
             path: {
-                stream_share: components["parameters"]["StreamShare"];
+                service_account: components["parameters"]["ServiceAccount"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ApiTokenCreate"];
+            };
+        };
+        responses: {
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ApiTokenResult"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listTokens: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                org: components["parameters"]["Org"];
             };
             cookie?: never;
         };
         requestBody?: never;
         responses: {
-            /** @description Dry run */
+            /** @description OK */
             200: {
                 headers: {
+                    "X-Request-Id"?: string;
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["DryRun"];
+                    "application/json": components["schemas"]["ApiTokenPage"];
                 };
             };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getToken: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                token: components["parameters"]["Token"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ApiToken"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    revokeToken: {
+        parameters: {
+            query?: never;
+            header?: {
+                "If-Match"?: components["parameters"]["IfMatch"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                token: components["parameters"]["Token"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
             /** @description Done */
             204: {
                 headers: {
@@ -14158,16 +14074,81 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
-    listStreamOffers: {
+    updateToken: {
+        parameters: {
+            query?: never;
+            header?: {
+                "If-Match"?: components["parameters"]["IfMatch"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                token: components["parameters"]["Token"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/merge-patch+json": components["schemas"]["ApiTokenPatch"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ApiToken"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    rotateToken: {
+        parameters: {
+            query?: never;
+            header: {
+                /** @description A repeat gets the metadata again without the secret. */
+                "Idempotency-Key": components["parameters"]["IdemKeyRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                token: components["parameters"]["Token"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ApiTokenRotate"];
+            };
+        };
+        responses: {
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ApiTokenResult"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listPersonalTokens: {
         parameters: {
             query?: {
                 "page[size]"?: components["parameters"]["PageSize"];
                 "page[after]"?: components["parameters"]["PageAfter"];
             };
             header?: never;
-            path: {
-                account: components["parameters"]["Account"];
-            };
+            path?: never;
             cookie?: never;
         };
         requestBody?: never;
@@ -14179,19 +14160,50 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["StreamOfferPage"];
+                    "application/json": components["schemas"]["ApiTokenPage"];
                 };
             };
             default: components["responses"]["Problem"];
         };
     };
-    getStreamOffer: {
+    createPersonalToken: {
+        parameters: {
+            query?: never;
+            header: {
+                /** @description A repeat gets the metadata again without the secret. */
+                "Idempotency-Key": components["parameters"]["IdemKeyRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path?: never;
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["PersonalTokenCreate"];
+            };
+        };
+        responses: {
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ApiTokenResult"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getPersonalToken: {
         parameters: {
             query?: never;
             header?: never;
             path: {
-                account: components["parameters"]["Account"];
-                stream_share: components["parameters"]["StreamShare"];
+                token: components["parameters"]["Token"];
             };
             cookie?: never;
         };
@@ -14205,79 +14217,67 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["StreamOffer"];
+                    "application/json": components["schemas"]["ApiToken"];
                 };
             };
             default: components["responses"]["Problem"];
         };
     };
-    acceptStreamOffer: {
+    revokePersonalToken: {
         parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
+            query?: never;
             header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                "If-Match"?: components["parameters"]["IfMatch"];
                 /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
                 "X-CSRF-Token"?: components["parameters"]["Csrf"];
             };
             path: {
-                account: components["parameters"]["Account"];
-                stream_share: components["parameters"]["StreamShare"];
+                token: components["parameters"]["Token"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    rotatePersonalToken: {
+        parameters: {
+            query?: never;
+            header: {
+                /** @description A repeat gets the metadata again without the secret. */
+                "Idempotency-Key": components["parameters"]["IdemKeyRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                token: components["parameters"]["Token"];
             };
             cookie?: never;
         };
         requestBody: {
             content: {
-                "application/json": components["schemas"]["StreamOfferAccept"];
+                "application/json": components["schemas"]["ApiTokenRotate"];
             };
         };
         responses: {
-            /** @description OK */
-            200: {
+            /** @description Created */
+            201: {
                 headers: {
                     "X-Request-Id"?: string;
-                    ETag?: string;
+                    Location?: string;
                     [name: string]: unknown;
                 };
                 content: {
-                    "application/json": components["schemas"]["StreamOffer"] | components["schemas"]["DryRun"];
-                };
-            };
-            default: components["responses"]["Problem"];
-        };
-    };
-    declineStreamOffer: {
-        parameters: {
-            query?: {
-                /** @description Validate and tell the effect; nothing changes, status 200. */
-                dry_run?: components["parameters"]["DryRun"];
-            };
-            header?: {
-                /** @description A repeat with the same key and body gets the first answer again (48 h). */
-                "Idempotency-Key"?: components["parameters"]["IdemKey"];
-                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
-                "X-CSRF-Token"?: components["parameters"]["Csrf"];
-            };
-            path: {
-                account: components["parameters"]["Account"];
-                stream_share: components["parameters"]["StreamShare"];
-            };
-            cookie?: never;
-        };
-        requestBody?: never;
-        responses: {
-            /** @description OK */
-            200: {
-                headers: {
-                    "X-Request-Id"?: string;
-                    ETag?: string;
-                    [name: string]: unknown;
-                };
-                content: {
-                    "application/json": components["schemas"]["StreamOffer"] | components["schemas"]["DryRun"];
+                    "application/json": components["schemas"]["ApiTokenResult"];
                 };
             };
             default: components["responses"]["Problem"];
