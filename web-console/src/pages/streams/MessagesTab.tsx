@@ -4,7 +4,7 @@ import { useMemo, useRef, useState } from 'react';
 import { asApiError } from '../../api/error';
 import { MESSAGES_A_PAGE, messageQuery, type MessageWindow, useMessages } from '../../api/queries';
 import type { Message, Stream } from '../../api/types';
-import type { StreamSearch } from '../../router';
+import type { StreamSearch } from '../../routes/messages';
 import { big, bytes, clock, count, dateTime } from '../../lib/format';
 import { preview } from '../../lib/payload';
 import { usePrefs } from '../../lib/prefs';

@@ -8,7 +8,7 @@ import { asApiError } from '../../api/error';
 import { useRefresh, useStream } from '../../api/queries';
 import { useCluster } from '../../api/resources';
 import type { Stream } from '../../api/types';
-import type { StreamSearch } from '../../router';
+import type { StreamSearch } from '../../routes/messages';
 import { streamAddCommand } from '../../lib/code-tabs';
 import { bytes, count, dateTime } from '../../lib/format';
 import { usePrefs } from '../../lib/prefs';

@@ -4,7 +4,7 @@ import { useCallback, useMemo, useRef } from 'react';
 import { asApiError } from '../../api/error';
 import { useStreams } from '../../api/queries';
 import type { Stream } from '../../api/types';
-import type { StreamSort, StreamsSearch } from '../../router';
+import type { StreamSort, StreamsSearch } from '../../routes/stream-list';
 import { big, bytes, count, exactBytes, exactTime, fromNow, plural, rate, shortCount } from '../../lib/format';
 import { leaderless } from '../../lib/quorum';
 import { usePrefs } from '../../lib/prefs';

@@ -1,0 +1,73 @@
+import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
+import { account } from './parents';
+
+const kv = createRoute({ getParentRoute: () => account, path: '/kv', staticData: { crumb: { text: 'KV buckets' } } });
+const kvList = createRoute({
+  getParentRoute: () => kv,
+  path: '/',
+  component: lazyRouteComponent(() => import('../pages/buckets/BucketsPage'), 'KvPage'),
+});
+const kvCreate = createRoute({
+  getParentRoute: () => kv,
+  path: '/~new',
+  staticData: { crumb: { text: 'Create' } },
+  component: lazyRouteComponent(() => import('../pages/buckets/BucketFormPages'), 'KvCreatePage'),
+});
+const kvBucket = createRoute({
+  getParentRoute: () => kv,
+  path: '/$bucket',
+  staticData: { crumb: (params) => ({ text: params.bucket ?? '', mono: true }) },
+});
+const kvDetail = createRoute({
+  getParentRoute: () => kvBucket,
+  path: '/',
+  validateSearch: (search: Record<string, unknown>): { q?: string; key?: string } => ({
+    ...(search.q !== undefined && search.q !== '' ? { q: String(search.q) } : {}),
+    ...(search.key !== undefined && search.key !== '' ? { key: String(search.key) } : {}),
+  }),
+  component: lazyRouteComponent(() => import('../pages/buckets/KvBucketPage'), 'KvBucketPage'),
+});
+const kvEdit = createRoute({
+  getParentRoute: () => kvBucket,
+  path: '/edit',
+  staticData: { crumb: { text: 'Edit' } },
+  component: lazyRouteComponent(() => import('../pages/buckets/BucketFormPages'), 'KvEditPage'),
+});
+
+const objects = createRoute({
+  getParentRoute: () => account,
+  path: '/objects',
+  staticData: { crumb: { text: 'Object buckets' } },
+});
+const objectList = createRoute({
+  getParentRoute: () => objects,
+  path: '/',
+  component: lazyRouteComponent(() => import('../pages/buckets/BucketsPage'), 'ObjectsPage'),
+});
+const objectCreate = createRoute({
+  getParentRoute: () => objects,
+  path: '/~new',
+  staticData: { crumb: { text: 'Create' } },
+  component: lazyRouteComponent(() => import('../pages/buckets/BucketFormPages'), 'ObjectCreatePage'),
+});
+const objectBucket = createRoute({
+  getParentRoute: () => objects,
+  path: '/$bucket',
+  staticData: { crumb: (params) => ({ text: params.bucket ?? '', mono: true }) },
+});
+const objectDetail = createRoute({
+  getParentRoute: () => objectBucket,
+  path: '/',
+  component: lazyRouteComponent(() => import('../pages/buckets/ObjectBucketPage'), 'ObjectBucketPage'),
+});
+const objectEdit = createRoute({
+  getParentRoute: () => objectBucket,
+  path: '/edit',
+  staticData: { crumb: { text: 'Edit' } },
+  component: lazyRouteComponent(() => import('../pages/buckets/BucketFormPages'), 'ObjectEditPage'),
+});
+
+export const bucketRoutes = [
+  kv.addChildren([kvList, kvCreate, kvBucket.addChildren([kvDetail, kvEdit])]),
+  objects.addChildren([objectList, objectCreate, objectBucket.addChildren([objectDetail, objectEdit])]),
+] as const;

@@ -1,0 +1,36 @@
+import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
+import { nameToSegment, segmentToName } from '../lib/route-names';
+import { stream } from './parents';
+
+const consumerCreate = createRoute({
+  getParentRoute: () => stream,
+  path: '/consumers/~new',
+  staticData: { crumb: { text: 'Create consumer' } },
+  component: lazyRouteComponent(() => import('../pages/consumers/ConsumerCreatePage'), 'ConsumerCreatePage'),
+});
+
+const consumer = createRoute({
+  getParentRoute: () => stream,
+  path: '/consumers/$consumer',
+  params: {
+    parse: (params) => ({ consumer: segmentToName(params.consumer) }),
+    stringify: (params) => ({ consumer: nameToSegment(params.consumer) }),
+  },
+  staticData: { crumb: (params) => ({ text: params.consumer ?? '', mono: true }) },
+});
+
+const consumerEdit = createRoute({
+  getParentRoute: () => consumer,
+  path: '/edit',
+  staticData: { crumb: { text: 'Edit' } },
+  component: lazyRouteComponent(() => import('../pages/consumers/ConsumerEditPage'), 'ConsumerEditPage'),
+});
+
+const consumerDetail = createRoute({
+  getParentRoute: () => consumer,
+  path: '/',
+  component: lazyRouteComponent(() => import('../pages/consumers/ConsumerPage'), 'ConsumerPage'),
+});
+
+/** The routes below a stream. */
+export const consumerRoutes = [consumerCreate, consumer.addChildren([consumerDetail, consumerEdit])] as const;

@@ -1,0 +1,25 @@
+import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
+import { nameToSegment, segmentToName } from '../lib/route-names';
+import { root } from '../root-route';
+
+export const account = createRoute({
+  getParentRoute: () => root,
+  path: '/accounts/$account',
+  component: lazyRouteComponent(() => import('../frame/AppFrame'), 'AppFrame'),
+});
+
+export const streams = createRoute({
+  getParentRoute: () => account,
+  path: '/streams',
+  staticData: { crumb: { text: 'Streams' } },
+});
+
+export const stream = createRoute({
+  getParentRoute: () => streams,
+  path: '/$stream',
+  params: {
+    parse: (params) => ({ stream: segmentToName(params.stream) }),
+    stringify: (params) => ({ stream: nameToSegment(params.stream) }),
+  },
+  staticData: { crumb: (params) => ({ text: params.stream ?? '', mono: true }) },
+});
