@@ -8,6 +8,7 @@ import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.BillingSamples;
 import io.penstock.controlplane.testing.Contract;
 import io.penstock.controlplane.testing.Contract.Operation;
+import io.penstock.controlplane.testing.MatrixSeeds;
 import io.penstock.controlplane.testing.OddInputs;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.ResourceSeeds;
@@ -21,6 +22,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -53,6 +55,7 @@ class OperationMatrixTest extends ApiTest {
             Map.entry("createBudget", Set.of("project_id")),
             Map.entry("putBudget", Set.of("project_id")));
 
+    private final Map<String, Set<String>> foreignIds = new HashMap<>(FOREIGN_IDS);
     private final List<Operation> operations = new Contract()
             .operations().stream()
                     .filter(one -> !one.isPublic() && !one.isStaff())
@@ -63,6 +66,7 @@ class OperationMatrixTest extends ApiTest {
 
     @BeforeEach
     void prepare() {
+        MatrixSeeds.all().forEach(seeds -> foreignIds.putAll(seeds.idFields()));
         tenant = Tenant.signedUp(base, "matrix");
         ids = seeded(tenant);
         BillingSamples.install(bean(TestingBilling.class));
@@ -76,7 +80,7 @@ class OperationMatrixTest extends ApiTest {
     @Test
     void everyIdInABodyHasARowForTheOtherTenantsId() {
         assertThat(operations.stream().filter(one -> one.definition().has("requestBody")))
-                .allSatisfy(operation -> assertThat(FOREIGN_IDS.getOrDefault(operation.id(), Set.of()))
+                .allSatisfy(operation -> assertThat(foreignIds.getOrDefault(operation.id(), Set.of()))
                         .as(operation.id())
                         .containsExactlyInAnyOrderElementsOf(idFields(operation)));
     }
@@ -99,9 +103,9 @@ class OperationMatrixTest extends ApiTest {
     void otherTenantsIdsInBodiesAreRefused() {
         Tenant other = Tenant.signedUp(base, "foreign");
         Map<String, String> own = seededPlain(other);
-        assertThat(operations.stream().filter(one -> FOREIGN_IDS.containsKey(one.id())))
+        assertThat(operations.stream().filter(one -> foreignIds.containsKey(one.id())))
                 .allSatisfy(operation -> {
-                    for (String field : FOREIGN_IDS.get(operation.id())) {
+                    for (String field : foreignIds.get(operation.id())) {
                         Map<String, Object> body = new HashMap<>(body(operation, own));
                         body.put(field, field.endsWith("_ids") ? List.of(foreign(field)) : foreign(field));
                         Answer answer =
@@ -253,7 +257,7 @@ class OperationMatrixTest extends ApiTest {
                     Answer answer = tenant.api()
                             .call(
                                     operation.method(),
-                                    path(operation, ids) + "?dry_run=true",
+                                    withDryRun(path(operation, ids)),
                                     body(operation, ids),
                                     withEtag(headers()));
                     // The seeded consumer has no priority group to unpin.
@@ -362,6 +366,7 @@ class OperationMatrixTest extends ApiTest {
         out.putAll(BillingSamples.IDS);
         seedAccess(owner, out);
         ResourceSeeds.add(owner, bean(TestingBroker.class), out);
+        MatrixSeeds.all().forEach(seeds -> seeds.add(owner, out));
         return out;
     }
 
@@ -402,6 +407,9 @@ class OperationMatrixTest extends ApiTest {
             out = out.replace("{" + id.getKey() + "}", id.getValue());
         }
         assertThat(out).as("seed what " + operation.id() + " needs").doesNotContain("{");
+        for (MatrixSeeds seeds : MatrixSeeds.all()) {
+            out += seeds.query(operation.id(), ids);
+        }
         return "checkPermission".equals(operation.id())
                 ? out + "?permission=streams:read"
                 : out + BillingSamples.query(operation);
@@ -409,6 +417,12 @@ class OperationMatrixTest extends ApiTest {
 
     private static Map<String, Object> body(Operation operation, Map<String, String> ids) {
         String name = "n-" + UUID.randomUUID().toString().substring(0, 8);
+        for (MatrixSeeds seeds : MatrixSeeds.all()) {
+            Optional<Map<String, Object>> body = seeds.body(operation.id(), name, ids);
+            if (body.isPresent()) {
+                return body.get();
+            }
+        }
         return switch (operation.id()) {
             case "createProject",
                     "createOrganization",
@@ -430,6 +444,10 @@ class OperationMatrixTest extends ApiTest {
             case "createConsumer" -> Map.of("name", name);
             default -> ResourceSeeds.body(operation.id(), name, ids);
         };
+    }
+
+    private static String withDryRun(String path) {
+        return path + (path.contains("?") ? "&" : "?") + "dry_run=true";
     }
 
     private static Map<String, String> headers() {
