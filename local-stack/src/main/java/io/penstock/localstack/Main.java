@@ -13,6 +13,7 @@ import picocli.CommandLine.Command;
             StatusCommand.class,
             LogsCommand.class,
             NodeCommand.class,
+            RegionCommand.class,
             TokenCommand.class,
             ClockCommand.class,
             MailSinkCommand.class

@@ -2,7 +2,10 @@ package io.penstock.localstack;
 
 import io.penstock.localstack.StackState.Started;
 import io.penstock.localstack.service.BrokerNode;
+import io.penstock.localstack.service.Service;
 import java.io.IOException;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -49,33 +52,44 @@ final class NodeCommand implements Callable<Integer> {
         if (!(stack.service(name) instanceof BrokerNode node)) {
             throw new StackException(name + " is not a broker node; those of this stack begin with node-");
         }
-        Started started = state.services().get(name);
-        ProcessHandle process = started == null ? null : started.alive();
-        switch (action) {
-            case KILL -> kill(running(process));
-            case ISOLATE -> {
-                signal("STOP", running(process));
-                System.out.println(name + " is silent; ./penstock node start " + name + " brings it back.");
-            }
-            case START -> {
-                if (process != null) {
-                    signal("CONT", process);
-                }
-                new Starter(stack, state, System.out).start(node);
-            }
-        }
+        apply(action, stack, state, List.of(node), "node", name);
         return 0;
     }
 
-    private ProcessHandle running(ProcessHandle process) {
-        if (process == null) {
-            throw new StackException(name + " does not run: ./penstock node start " + name);
+    /**
+     * Applies the action to all these nodes together.
+     *
+     * @param command the command that undoes it, with {@code name} as its argument
+     */
+    static void apply(Action action, Stack stack, StackState state, List<Service> nodes, String command, String name) {
+        List<ProcessHandle> running = nodes.stream()
+                .map(node -> state.services().get(node.name()))
+                .filter(Objects::nonNull)
+                .map(Started::alive)
+                .filter(Objects::nonNull)
+                .toList();
+        String start = "./penstock " + command + " start " + name;
+        if (running.isEmpty() && action != Action.START) {
+            throw new StackException(name + " does not run: " + start);
         }
-        return process;
+        switch (action) {
+            case KILL -> {
+                running.forEach(ProcessHandle::destroyForcibly);
+                running.forEach(process -> awaitEnd(process, name));
+                System.out.println(name + " is dead; " + start + " starts it again.");
+            }
+            case ISOLATE -> {
+                running.forEach(process -> signal("STOP", process));
+                System.out.println(name + " is silent; " + start + " brings it back.");
+            }
+            case START -> {
+                running.forEach(process -> signal("CONT", process));
+                new Starter(stack, state, System.out).startTogether(nodes);
+            }
+        }
     }
 
-    private void kill(ProcessHandle process) {
-        process.destroyForcibly();
+    private static void awaitEnd(ProcessHandle process, String name) {
         try {
             process.onExit().get(END_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException | ExecutionException e) {
@@ -84,7 +98,6 @@ final class NodeCommand implements Callable<Integer> {
             Thread.currentThread().interrupt();
             throw new StackException("interrupted", e);
         }
-        System.out.println(name + " is dead; ./penstock node start " + name + " starts it again.");
     }
 
     static void signal(String signal, ProcessHandle process) {

@@ -8,5 +8,11 @@ package io.penstock.localstack;
  * @param monitor monitoring pages
  * @param routes the other nodes' routes
  * @param peers the other nodes' replication
+ * @param leaf leaf nodes; 0 in the state of a release without them
+ * @param gateway the other regions' gateways; 0 in a stack with one region
  */
-public record NodePorts(int client, int websocket, int monitor, int routes, int peers) {}
+public record NodePorts(int client, int websocket, int monitor, int routes, int peers, int leaf, int gateway) {
+    NodePorts withLeaf(int port) {
+        return new NodePorts(client, websocket, monitor, routes, peers, port, gateway);
+    }
+}

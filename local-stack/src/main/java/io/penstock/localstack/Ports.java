@@ -6,9 +6,11 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.IntStream;
 
@@ -24,6 +26,7 @@ import java.util.stream.IntStream;
  * @param accountService internal REST of the account-service
  * @param billing internal REST of billing; 0 in the state of a release without billing
  * @param nodes those of the broker nodes, in the order of their names
+ * @param regions how many regions share the nodes evenly, in that order
  */
 public record Ports(
         int console,
@@ -34,37 +37,70 @@ public record Ports(
         int keycloakHealth,
         int accountService,
         int billing,
-        List<NodePorts> nodes) {
+        List<NodePorts> nodes,
+        int regions) {
     /** How many nodes a stack has unless somebody says otherwise: one a zone. */
     public static final int DEFAULT_NODES = 3;
 
+    private static final int DEFAULT_ACCOUNT_SERVICE = 8090;
     private static final int DEFAULT_BILLING = 8091;
+    private static final int DEFAULT_LEAF = 7422;
     private static final int FIRST_RANDOM = 20_000;
     private static final int LAST_RANDOM = 31_999;
     private static final int OTHERS = 8;
-    private static final int PER_NODE = 5;
+    private static final int PER_NODE = 7;
 
     public Ports {
-        nodes = nodes == null ? defaultNodes(DEFAULT_NODES) : List.copyOf(nodes);
+        nodes = nodes == null ? defaultNodes(DEFAULT_NODES, 1) : List.copyOf(nodes);
+        regions = Math.max(1, regions);
     }
 
-    /** The ports a person expects: 4222 and on for clients, 8222 and on for monitoring, 8080 for the console. */
-    public static Ports defaults(int nodes) {
-        return new Ports(8080, 8025, 1025, 5442, 8180, 9180, 8090, DEFAULT_BILLING, defaultNodes(nodes));
+    /**
+     * The ports a person expects: 4222 and on for clients, 7422 and on for leaf nodes, 8222 and on for monitoring, 8080 for
+     * the console.
+     *
+     * @param nodes in each region
+     */
+    public static Ports defaults(int nodes, int regions) {
+        return new Ports(
+                8080,
+                8025,
+                1025,
+                5442,
+                8180,
+                9180,
+                DEFAULT_ACCOUNT_SERVICE,
+                DEFAULT_BILLING,
+                defaultNodes(nodes, regions),
+                regions);
     }
 
-    private static List<NodePorts> defaultNodes(int nodes) {
-        return IntStream.range(0, nodes)
-                .mapToObj(i -> new NodePorts(4222 + i, 9222 + i, 8222 + i, 6222 + i, 6322 + i))
+    private static List<NodePorts> defaultNodes(int nodes, int regions) {
+        return IntStream.range(0, nodes * regions)
+                .mapToObj(i -> new NodePorts(
+                        4222 + i, 9222 + i, 8222 + i, 6222 + i, 6322 + i, DEFAULT_LEAF + i, regions > 1 ? 7222 + i : 0))
                 .toList();
     }
 
     /**
      * Ports that are free now, for tests that run beside another stack. They lie below those that systems give to outgoing
      * connections, so that a part that is down for a while finds its own free when it comes back.
+     *
+     * @param nodes in each region
      */
-    public static Ports random(int nodes) {
-        int[] port = new int[OTHERS + PER_NODE * nodes];
+    public static Ports random(int nodes, int regions) {
+        int[] port = free(OTHERS + PER_NODE * nodes * regions);
+        List<NodePorts> ofNodes = new ArrayList<>();
+        for (int i = OTHERS; i < port.length; i += PER_NODE) {
+            int gateway = regions > 1 ? port[i + 6] : 0;
+            ofNodes.add(
+                    new NodePorts(port[i], port[i + 1], port[i + 2], port[i + 3], port[i + 4], port[i + 5], gateway));
+        }
+        return new Ports(port[0], port[1], port[2], port[3], port[4], port[5], port[6], port[7], ofNodes, regions);
+    }
+
+    private static int[] free(int count) {
+        int[] port = new int[count];
         int candidate = ThreadLocalRandom.current().nextInt(FIRST_RANDOM, LAST_RANDOM);
         int looked = 0;
         for (int i = 0; i < port.length; candidate = candidate == LAST_RANDOM ? FIRST_RANDOM : candidate + 1) {
@@ -75,24 +111,32 @@ public record Ports(
                         "there are no " + port.length + " free ports between " + FIRST_RANDOM + " and " + LAST_RANDOM);
             }
         }
-        List<NodePorts> ofNodes = new ArrayList<>();
-        for (int i = OTHERS; i < port.length; i += PER_NODE) {
-            ofNodes.add(new NodePorts(port[i], port[i + 1], port[i + 2], port[i + 3], port[i + 4]));
-        }
-        return new Ports(port[0], port[1], port[2], port[3], port[4], port[5], port[6], port[7], ofNodes);
+        return port;
     }
 
-    /** These ports, with a free one for billing if an earlier release chose them. */
-    Ports withBilling() {
-        int chosen = billing;
-        if (chosen == 0 && accountService == defaults(1).accountService && isFree(DEFAULT_BILLING)) {
-            chosen = DEFAULT_BILLING;
+    /** These ports, with free ones for billing and leaf nodes if an earlier release chose them. */
+    Ports completed() {
+        Set<Integer> taken = new HashSet<>(byUse().values());
+        int forBilling = billing == 0 ? choose(DEFAULT_BILLING, taken) : billing;
+        List<NodePorts> ofNodes = new ArrayList<>();
+        for (NodePorts node : nodes) {
+            ofNodes.add(node.leaf() == 0 ? node.withLeaf(choose(DEFAULT_LEAF + ofNodes.size(), taken)) : node);
         }
-        while (chosen == 0) {
-            int candidate = random(0).billing;
-            chosen = byUse().containsValue(candidate) ? 0 : candidate;
+        return new Ports(
+                console, mail, smtp, postgres, keycloak, keycloakHealth, accountService, forBilling, ofNodes, regions);
+    }
+
+    /** The usual port if this stack has the default ports and it is free, else any free one; adds it to {@code taken}. */
+    private int choose(int usual, Set<Integer> taken) {
+        int chosen = accountService == DEFAULT_ACCOUNT_SERVICE && isFree(usual) ? usual : free(1)[0];
+        while (!taken.add(chosen)) {
+            chosen = free(1)[0];
         }
-        return new Ports(console, mail, smtp, postgres, keycloak, keycloakHealth, accountService, chosen, nodes);
+        return chosen;
+    }
+
+    public int nodesPerRegion() {
+        return nodes.size() / regions;
     }
 
     /** Each port with what wants it, in the order of start. */
@@ -112,6 +156,10 @@ public record Ports(
             uses.put("monitoring of " + node, nodes.get(i).monitor());
             uses.put("routes of " + node, nodes.get(i).routes());
             uses.put("replication of " + node, nodes.get(i).peers());
+            uses.put("leaf nodes of " + node, nodes.get(i).leaf());
+            if (regions > 1) {
+                uses.put("gateways of " + node, nodes.get(i).gateway());
+            }
         }
         uses.put("console", console);
         return uses;

@@ -9,7 +9,9 @@ import io.penstock.localstack.service.MailSink;
 import io.penstock.localstack.service.Postgres;
 import io.penstock.localstack.service.Service;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -20,6 +22,12 @@ import java.util.stream.IntStream;
  * @param home where data, logs and state are
  */
 public record Stack(Path checkout, StackHome home, Ports ports, Secrets secrets) {
+    /** The JetStream domain of every node, by which leaf nodes reach the streams here. */
+    public static final String DOMAIN = "penstock";
+
+    /** The regions of a stack that has more than one. */
+    static final List<String> REGION_NAMES = List.of("east", "west");
+
     /** Waves of services: those of one wave start together, each wave when the one before is ready. */
     List<List<Service>> waves() {
         return List.of(
@@ -54,23 +62,61 @@ public record Stack(Path checkout, StackHome home, Ports ports, Secrets secrets)
         return "http://localhost:" + ports.console();
     }
 
-    public String clientUrl() {
-        return "nats://localhost:" + ports.nodes().getFirst().client();
+    /** The first is the default region. */
+    public List<Region> regions() {
+        List<String> names = ports.regions() == 1 ? List.of("local") : REGION_NAMES;
+        int size = ports.nodesPerRegion();
+        return IntStream.range(0, ports.regions())
+                .mapToObj(i -> new Region(names.get(i), i * size, ports.nodes().subList(i * size, (i + 1) * size)))
+                .toList();
     }
 
-    /** Every node, for the services: any of them will do. */
-    public String brokerUrls() {
-        return ports.nodes().stream()
-                .map(node -> "nats://127.0.0.1:" + node.client())
-                .collect(Collectors.joining(","));
+    public Region defaultRegion() {
+        return regions().getFirst();
+    }
+
+    Region region(String name) {
+        return regions().stream()
+                .filter(region -> region.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> new StackException(
+                        "there is no region \"" + name + "\"; this stack has " + regionNames(" and ")));
+    }
+
+    private String regionNames(String separator) {
+        return regions().stream().map(Region::name).collect(Collectors.joining(separator));
+    }
+
+    List<Service> nodesOf(Region region) {
+        return nodes().subList(region.first(), region.first() + region.nodes().size());
+    }
+
+    /** How a service finds the regions and their nodes. */
+    public Map<String, String> brokerVariables() {
+        Map<String, String> variables = new HashMap<>();
+        variables.put("PENSTOCK_BROKER_URLS", defaultRegion().brokerUrls());
+        variables.put("PENSTOCK_REGIONS", regionNames(","));
+        regions().stream()
+                .skip(1)
+                .forEach(region -> variables.put(region.variable("BROKER_URLS"), region.brokerUrls()));
+        return variables;
+    }
+
+    public String clientUrl() {
+        return defaultRegion().clientUrl();
     }
 
     public String websocketUrl() {
-        return "ws://localhost:" + ports.nodes().getFirst().websocket();
+        return defaultRegion().websocketUrl();
     }
 
     public String monitorUrl() {
-        return "http://localhost:" + ports.nodes().getFirst().monitor();
+        return defaultRegion().monitorUrl();
+    }
+
+    /** Null until {@code up} has given the nodes of an earlier release their leaf ports. */
+    public String leafUrl() {
+        return defaultRegion().leafUrls().stream().findFirst().orElse(null);
     }
 
     public String mailUrl() {

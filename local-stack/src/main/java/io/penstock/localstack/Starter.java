@@ -33,15 +33,16 @@ final class Starter {
     }
 
     void start() {
+        stack.waves().forEach(this::startTogether);
+    }
+
+    /** Starts services side by side: the nodes of a cluster are ready only once a majority runs. */
+    void startTogether(List<Service> services) {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            for (List<Service> wave : stack.waves()) {
-                List<Future<?>> starts = wave.stream()
-                        .<Future<?>>map(service -> threads.submit(() -> start(service)))
-                        .toList();
-                for (Future<?> start : starts) {
-                    await(start);
-                }
-            }
+            List<Future<?>> starts = services.stream()
+                    .<Future<?>>map(service -> threads.submit(() -> start(service)))
+                    .toList();
+            starts.forEach(Starter::await);
         }
     }
 

@@ -38,6 +38,20 @@ final class StatusCommand implements Callable<Integer> {
     /** JSON of one service. */
     record ServiceView(String name, Long pid, String state, String log) {}
 
+    /** JSON of one region. */
+    record RegionView(
+            String name, String client, String websocket, List<String> leaf, String monitor, List<String> nodes) {
+        static RegionView of(Stack stack, Region region) {
+            return new RegionView(
+                    region.name(),
+                    region.clientUrl(),
+                    region.websocketUrl(),
+                    region.leafUrls(),
+                    region.monitorUrl(),
+                    stack.nodesOf(region).stream().map(Service::name).toList());
+        }
+    }
+
     /** JSON of {@code --json}. */
     record View(
             String console,
@@ -46,6 +60,9 @@ final class StatusCommand implements Callable<Integer> {
             String websocket,
             String monitor,
             String mail,
+            String leaf,
+            String domain,
+            List<RegionView> regions,
             List<ServiceView> services) {}
 
     @Mixin
@@ -69,6 +86,11 @@ final class StatusCommand implements Callable<Integer> {
                 stack.websocketUrl(),
                 stack.monitorUrl(),
                 stack.mailUrl(),
+                stack.leafUrl(),
+                Stack.DOMAIN,
+                stack.regions().stream()
+                        .map(region -> RegionView.of(stack, region))
+                        .toList(),
                 services);
         if (json) {
             System.out.println(
@@ -99,8 +121,19 @@ final class StatusCommand implements Callable<Integer> {
                     service.name(), service.state(), service.pid() == null ? "-" : service.pid(), service.log());
         }
         System.out.printf(
-                "%nConsole %s  Clients %s  WebSocket %s  Monitoring %s  Mail %s%n",
-                view.console(), view.client(), view.websocket(), view.monitor(), view.mail());
+                "%nConsole %s  Clients %s  WebSocket %s  Leaf nodes %s  Monitoring %s  Mail %s%n",
+                view.console(),
+                view.client(),
+                view.websocket(),
+                view.leaf() == null ? "-" : view.leaf(),
+                view.monitor(),
+                view.mail());
+        if (view.regions().size() > 1) {
+            view.regions()
+                    .forEach(region -> System.out.printf(
+                            "Region %s: %s  Clients %s%n",
+                            region.name(), String.join(", ", region.nodes()), region.client()));
+        }
         view.services().stream()
                 .filter(service -> service.state().equals(State.DEAD.word()))
                 .forEach(dead -> System.out.printf(

@@ -5,6 +5,7 @@ import io.penstock.localstack.access.StaffLogin;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -30,25 +31,39 @@ final class UpCommand implements Callable<Integer> {
 
     @Option(
             names = "--nodes",
-            description = "Broker nodes, 1 or 3, each in a zone of its own. Default: 3; a home keeps its number.")
+            description =
+                    "Broker nodes of each region, 1 or 3, each in a zone of its own. Default: 3; a home keeps its number.")
     private Integer nodes;
+
+    @Option(
+            names = "--regions",
+            description =
+                    "1, or 2 for the regions east and west, joined by gateways. Default: 1; a home keeps its number.")
+    private Integer regions;
 
     @Override
     public Integer call() {
         if (nodes != null && nodes != 1 && nodes != Ports.DEFAULT_NODES) {
             throw new StackException("--nodes must be 1 or 3, not " + nodes);
         }
+        if (regions != null && regions != 1 && regions != Stack.REGION_NAMES.size()) {
+            throw new StackException("--regions must be 1 or 2, not " + regions);
+        }
         StackHome folder = home.home();
         StackState state = StackState.load(folder.state());
         if (state == null) {
             int count = nodes == null ? Ports.DEFAULT_NODES : nodes;
-            Ports chosen = ports == PortChoice.RANDOM ? Ports.random(count) : Ports.defaults(count);
+            int clusters = regions == null ? 1 : regions;
+            Ports chosen = ports == PortChoice.RANDOM ? Ports.random(count, clusters) : Ports.defaults(count, clusters);
             state = new StackState(chosen, new LinkedHashMap<>());
-        } else if (nodes != null && nodes != state.ports().nodes().size()) {
-            throw new StackException("this stack has " + state.ports().nodes().size()
-                    + " broker nodes and keeps them; another number needs another --home");
+        } else if (nodes != null && nodes != state.ports().nodesPerRegion()) {
+            throw new StackException("this stack has " + state.ports().nodesPerRegion()
+                    + " broker nodes a region and keeps them; another number needs another --home");
+        } else if (regions != null && regions != state.ports().regions()) {
+            throw new StackException("this stack was made with --regions "
+                    + state.ports().regions() + " and keeps that; another number needs another --home");
         }
-        state = new StackState(state.ports().withBilling(), state.services());
+        state = new StackState(state.ports().completed(), state.services());
         Path checkout = StackHome.checkout();
         Preflight.check(checkout, folder, state);
         Stack stack = new Stack(checkout, folder, state.ports(), Secrets.loadOrCreate(folder.secrets()));
@@ -65,6 +80,16 @@ final class UpCommand implements Callable<Integer> {
         return 0;
     }
 
+    private static String regionLines(Stack stack) {
+        if (stack.regions().size() == 1) {
+            return "";
+        }
+        return stack.regions().stream()
+                .map(region -> "  Region %-4s %s      lose it with ./penstock region kill %s%n"
+                        .formatted(region.name(), region.clientUrl(), region.name()))
+                .collect(Collectors.joining());
+    }
+
     private static void printWelcome(Stack stack) {
         System.out.printf(
                 """
@@ -75,7 +100,9 @@ final class UpCommand implements Callable<Integer> {
                   Mail        %s      where its mails arrive
                   Clients     %s      nats --server … --creds FILE
                   WebSocket   %s
+                  Leaf nodes  %s      JetStream domain %s
                   Monitoring  %s
+                %s\
                   Staff       %s  password %s      sign in at the console
                   Plans       %s
 
@@ -87,7 +114,10 @@ final class UpCommand implements Callable<Integer> {
                 stack.mailUrl(),
                 stack.clientUrl(),
                 stack.websocketUrl(),
+                stack.leafUrl(),
+                Stack.DOMAIN,
                 stack.monitorUrl(),
+                regionLines(stack),
                 StaffLogin.EMAIL,
                 stack.secrets().staffLogin(),
                 stack.home().catalog(),

@@ -11,26 +11,34 @@ import org.junit.jupiter.api.Test;
 class PortsTest {
     @Test
     void defaultPortsAreAllDifferent() {
-        assertThat(Ports.defaults(3).byUse().values()).doesNotHaveDuplicates().hasSize(23);
+        assertThat(Ports.defaults(3, 1).byUse().values())
+                .doesNotHaveDuplicates()
+                .hasSize(26);
+        assertThat(Ports.defaults(3, 2).byUse().values())
+                .doesNotHaveDuplicates()
+                .hasSize(50);
     }
 
     @Test
-    void stateOfAReleaseWithoutBillingGetsAPortForItOnce() throws IOException {
+    void stateOfAnEarlierReleaseGetsItsMissingPortsOnce() throws IOException {
         Ports released = new ObjectMapper().readValue("""
                 {"console":20000,"mail":20001,"smtp":20002,"postgres":20003,"keycloak":20004,"keycloakHealth":20005,
-                 "accountService":20006,"nodes":[]}
+                 "accountService":20006,"nodes":[
+                  {"client":20010,"websocket":20011,"monitor":20012,"routes":20013,"peers":20014},
+                  {"client":20020,"websocket":20021,"monitor":20022,"routes":20023,"peers":20024}]}
                 """, Ports.class);
 
-        Ports completed = released.withBilling();
+        Ports completed = released.completed();
 
         assertThat(completed.console()).isEqualTo(20000);
+        assertThat(completed.regions()).isEqualTo(1);
         assertThat(completed.byUse().values()).doesNotHaveDuplicates().doesNotContain(0);
-        assertThat(completed.withBilling()).isEqualTo(completed);
+        assertThat(completed.completed()).isEqualTo(completed);
     }
 
     @Test
     void randomPortsAreDifferentAndFree() {
-        assertThat(Ports.random(3).byUse().values()).doesNotHaveDuplicates().allMatch(Ports::isFree);
+        assertThat(Ports.random(3, 2).byUse().values()).doesNotHaveDuplicates().allMatch(Ports::isFree);
     }
 
     @Test

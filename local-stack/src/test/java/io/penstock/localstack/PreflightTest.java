@@ -17,7 +17,7 @@ class PreflightTest {
     @Test
     void namesEveryProblemBeforeAnythingStarts() throws IOException {
         try (ServerSocket held = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            Ports free = Ports.random(3);
+            Ports free = Ports.random(3, 1);
             Ports ports = new Ports(
                     held.getLocalPort(),
                     free.mail(),
@@ -27,7 +27,8 @@ class PreflightTest {
                     free.keycloakHealth(),
                     free.accountService(),
                     free.billing(),
-                    free.nodes());
+                    free.nodes(),
+                    1);
             StackHome home = StackHome.at(folder.resolve("home"));
 
             assertThatThrownBy(() -> Preflight.check(folder, home, new StackState(ports, Map.of())))

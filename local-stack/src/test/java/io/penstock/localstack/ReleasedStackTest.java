@@ -68,7 +68,7 @@ class ReleasedStackTest {
                 .isZero();
         tenant = JSON.readTree(folder.resolve("tenant.json").toFile());
         StackHome home = StackHome.at(folder);
-        stack = new Stack(CHECKOUT, home, Ports.random(1), Secrets.loadOrCreate(home.secrets()));
+        stack = new Stack(CHECKOUT, home, Ports.random(1, 1), Secrets.loadOrCreate(home.secrets()));
         Starter starter = new Starter(stack, new StackState(stack.ports(), new LinkedHashMap<>()), System.out);
         starter.start(stack.service("postgres"));
         for (String database : List.of("account_service", "control_plane")) {
@@ -161,7 +161,7 @@ class ReleasedStackTest {
     /** Tries again, since on a busy machine the first signature can take longer than the node waits for it. */
     private static Connection connect(String creds) throws IOException, InterruptedException {
         Options options = Options.builder()
-                .server(stack.brokerUrls())
+                .server(stack.defaultRegion().brokerUrls())
                 .connectionTimeout(Duration.ofSeconds(10))
                 .authHandler(Nats.staticCredentials(creds.getBytes(UTF_8)))
                 .build();

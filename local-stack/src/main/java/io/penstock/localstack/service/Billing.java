@@ -53,7 +53,7 @@ public final class Billing implements Service {
                 "PENSTOCK_ACCOUNT_SERVICE_URL",
                 "http://127.0.0.1:" + stack.ports().accountService());
         variables.put("PENSTOCK_ACCOUNT_SERVICE_SECRET", stack.secrets().meteringStatement());
-        variables.put("PENSTOCK_BROKER_URLS", stack.brokerUrls());
+        variables.putAll(stack.brokerVariables());
         variables.put("PENSTOCK_CATALOG_FILE", stack.home().catalog().toString());
         variables.put("PENSTOCK_CLOCK_MOVABLE", "true");
         return QuarkusApplication.start(

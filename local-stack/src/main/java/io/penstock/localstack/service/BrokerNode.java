@@ -1,6 +1,7 @@
 package io.penstock.localstack.service;
 
 import io.penstock.localstack.NodePorts;
+import io.penstock.localstack.Region;
 import io.penstock.localstack.Stack;
 import io.penstock.localstack.StackException;
 import io.penstock.localstack.process.Java;
@@ -44,6 +45,13 @@ public final class BrokerNode implements Service {
         return stack.ports().nodes().get(index);
     }
 
+    private Region region() {
+        return stack.regions().stream()
+                .filter(region -> region.hasNode(index))
+                .findFirst()
+                .orElseThrow();
+    }
+
     @Override
     public void prepare() {
         Path folder = stack.home().data(name());
@@ -62,6 +70,7 @@ public final class BrokerNode implements Service {
                 jetstream {
                   store_dir: "%s"
                   unique_tag: "az:"
+                  domain: %s
                 }
                 %sresolver {
                   type: full
@@ -76,7 +85,8 @@ public final class BrokerNode implements Service {
                         ports().monitor(),
                         ports().websocket(),
                         folder.resolve("store"),
-                        cluster(),
+                        Stack.DOMAIN,
+                        cluster() + gateway() + leafNodes(),
                         folder.resolve("accounts"),
                         operator,
                         metering());
@@ -95,22 +105,57 @@ public final class BrokerNode implements Service {
 
     /** A node alone is no cluster. */
     private String cluster() {
-        if (stack.ports().nodes().size() == 1) {
+        if (region().nodes().size() == 1) {
             return "";
         }
-        String routes = stack.ports().nodes().stream()
+        String routes = region().nodes().stream()
                 .map(node -> "\"nats-route://penstock:%s@127.0.0.1:%d\""
                         .formatted(stack.secrets().cluster(), node.routes()))
                 .collect(Collectors.joining(", "));
         return """
                 cluster {
-                  name: local
+                  name: %s
                   listen: "127.0.0.1:%d"
                   peer_listen: "127.0.0.1:%d"
                   authorization { user: penstock, password: "%s" }
                   routes: [%s]
                 }
-                """.formatted(ports().routes(), ports().peers(), stack.secrets().cluster(), routes);
+                """.formatted(
+                        region().name(),
+                        ports().routes(),
+                        ports().peers(),
+                        stack.secrets().cluster(),
+                        routes);
+    }
+
+    private String gateway() {
+        if (stack.ports().regions() == 1) {
+            return "";
+        }
+        String others = stack.regions().stream()
+                .filter(region -> !region.hasNode(index))
+                .map(region -> "{ name: %s, urls: [%s] }".formatted(region.name(), gatewayUrls(region)))
+                .collect(Collectors.joining(", "));
+        return """
+                gateway {
+                  name: %s
+                  listen: "127.0.0.1:%d"
+                  authorization { user: penstock, password: "%s" }
+                  gateways: [%s]
+                }
+                """.formatted(region().name(), ports().gateway(), stack.secrets().cluster(), others);
+    }
+
+    private String gatewayUrls(Region region) {
+        return region.nodes().stream()
+                .map(node -> "\"nats://penstock:%s@127.0.0.1:%d\""
+                        .formatted(stack.secrets().cluster(), node.gateway()))
+                .collect(Collectors.joining(", "));
+    }
+
+    /** A node of an earlier release's stack has no leaf port until the next {@code up}. */
+    private String leafNodes() {
+        return ports().leaf() == 0 ? "" : "leafnodes { listen: \"127.0.0.1:" + ports().leaf() + "\" }\n";
     }
 
     @Override

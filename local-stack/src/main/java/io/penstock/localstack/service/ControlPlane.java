@@ -1,10 +1,12 @@
 package io.penstock.localstack.service;
 
+import io.penstock.localstack.Region;
 import io.penstock.localstack.Stack;
 import io.penstock.localstack.process.Probe;
 import io.penstock.localstack.process.ProcessSpec;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /** REST API and console. */
 public final class ControlPlane implements Service {
@@ -44,16 +46,26 @@ public final class ControlPlane implements Service {
         variables.put(
                 "PENSTOCK_CONSOLE_DIRECTORY",
                 stack.checkout().resolve("web-console/dist").toString());
-        variables.put("PENSTOCK_CLIENT_URLS", stack.clientUrl());
-        variables.put("PENSTOCK_WEBSOCKET_URLS", stack.websocketUrl());
-        variables.put("PENSTOCK_BROKER_URLS", stack.brokerUrls());
+        regions(variables);
         variables.put(
                 "PENSTOCK_STREAMS_PRODUCTION_REPLICAS",
-                Integer.toString(stack.ports().nodes().size()));
+                Integer.toString(stack.ports().nodesPerRegion()));
         return QuarkusApplication.start(
                 stack.checkout().resolve("control-plane/target/quarkus-app"),
                 stack.home().data(name()),
                 variables);
+    }
+
+    private void regions(Map<String, String> variables) {
+        variables.putAll(stack.brokerVariables());
+        variables.put("PENSTOCK_JETSTREAM_DOMAIN", Stack.DOMAIN);
+        for (Region region : stack.regions()) {
+            // The default region has the keys of an installation without regions.
+            UnaryOperator<String> key = region.first() == 0 ? setting -> "PENSTOCK_" + setting : region::variable;
+            variables.put(key.apply("CLIENT_URLS"), region.clientUrl());
+            variables.put(key.apply("WEBSOCKET_URLS"), region.websocketUrl());
+            variables.put(key.apply("LEAF_URLS"), String.join(",", region.leafUrls()));
+        }
     }
 
     private void database(Map<String, String> variables) {
