@@ -42,6 +42,8 @@
     <awaitility.version>4.3.0</awaitility.version>
     <bcrypt.version>0.10.2</bcrypt.version>
     <bouncycastle.version>2.73.10</bouncycastle.version>
+    <cel.version>0.15.0</cel.version>
+    <cel-protobuf.version>4.36.2</cel-protobuf.version>
     <commons-compress.version>1.28.0</commons-compress.version>
     <commons-csv.version>1.14.1</commons-csv.version>
     <commons-lang3.version>3.18.0</commons-lang3.version>

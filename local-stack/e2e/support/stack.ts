@@ -14,7 +14,7 @@ export function rememberHome(path: string): void {
 }
 
 export function home(): string {
-  return readFileSync(homeFile, 'utf8');
+  return process.env.PENSTOCK_E2E_HOME ?? readFileSync(homeFile, 'utf8');
 }
 
 interface Addresses {

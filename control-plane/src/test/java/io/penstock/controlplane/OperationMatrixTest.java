@@ -172,7 +172,10 @@ class OperationMatrixTest extends ApiTest {
 
     @Test
     void unknownFieldIs400() {
-        assertThat(operations.stream().filter(one -> one.definition().has("requestBody")))
+        assertThat(operations.stream()
+                        .filter(one -> one.definition().has("requestBody"))
+                        .filter(one ->
+                                !one.definition().at("/requestBody/content").has("application/octet-stream")))
                 .allSatisfy(operation -> {
                     Map<String, Object> body = new HashMap<>(body(operation, ids));
                     body.put("org_id", "org_of_somebody");
