@@ -34,6 +34,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.jboss.logging.Logger;
 
@@ -123,8 +124,28 @@ public class NatsBroker implements Broker {
         }
     }
 
+    /** Runs {@code work} on the account's connection, which stays open until it returns. */
+    public <T> T withConnection(String accountId, Function<Connection, T> work) {
+        try (SharedConnection shared = connection(accountId)) {
+            return work.apply(shared.connection());
+        }
+    }
+
+    /** A connection of its own, for traffic that would delay requests. The caller closes it; its credential lasts ten minutes. */
+    Connection connectApart(String accountId) {
+        return connect(credential(accountId));
+    }
+
+    @Override
+    public void release(String accountId) {
+        Lane lane = lanes.get(accountId);
+        if (lane != null) {
+            disconnect(lane);
+        }
+    }
+
     /** A connection that takes a message of this size. The account's limit may have been raised since we connected. */
-    private SharedConnection connectionFor(String accountId, long size) {
+    SharedConnection connectionFor(String accountId, long size) {
         SharedConnection shared = connection(accountId);
         if (size > payloadLimit(shared)) {
             shared.close();
@@ -363,7 +384,7 @@ public class NatsBroker implements Broker {
         }
     }
 
-    private static Map<String, List<String>> headers(Headers headers) {
+    static Map<String, List<String>> headers(Headers headers) {
         Map<String, List<String>> out = new LinkedHashMap<>();
         if (headers != null) {
             headers.forEach((name, values) -> out.put(name, new ArrayList<>(values)));
@@ -371,7 +392,7 @@ public class NatsBroker implements Broker {
         return out;
     }
 
-    private static ProblemException lost() {
+    static ProblemException lost() {
         return ProblemException.of(ErrorCode.UNAVAILABLE, "The connection to the broker was lost. Try again.");
     }
 }

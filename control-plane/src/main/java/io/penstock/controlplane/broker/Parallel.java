@@ -25,7 +25,7 @@ public final class Parallel {
     }
 
     /** The results in the order of the inputs; empty for those that the broker refused or did not give in time. */
-    static <T, R> List<Optional<R>> asFarAsPossible(List<T> inputs, Function<T, R> work, Duration limit) {
+    public static <T, R> List<Optional<R>> asFarAsPossible(List<T> inputs, Function<T, R> work, Duration limit) {
         return run(inputs, work, limit).stream().map(Parallel::resultIfAny).toList();
     }
 

@@ -11,12 +11,12 @@ public final class ManagementGroup {
     static final String DESCRIPTION = "Short-lived users of the control plane, for the JetStream API";
 
     /**
-     * Publishes anywhere in the account, because schedules and counters are written on the subjects of the tenant's streams. Receives
-     * only answers.
+     * Publishes and subscribes anywhere in the account: schedules, counters, and the console's publishing and live tail use the
+     * tenant's subjects.
      */
     static final TemplateSpec TEMPLATE = new TemplateSpec(
             new PermissionsSpec.Rules(List.of(">"), List.of()),
-            new PermissionsSpec.Rules(List.of("_INBOX.>"), List.of()),
+            new PermissionsSpec.Rules(List.of(">"), List.of()),
             null,
             null,
             null,
