@@ -39,6 +39,10 @@ public final class MessageRequests {
         if (request.batch() > 0 || request.maxBytes() > 0 || !isOne(request)) {
             throw JsError.BAD_REQUEST.raise();
         }
+        if (MessageScan.isAsked(call)) {
+            SlicedRequest.start(call, Calls.stream(call, name), new MessageScan(call, request));
+            return;
+        }
         SlicedRequest.start(call, Calls.stream(call, name), new MessageSearch(request) {
             @Override
             void answer(StoredMessage message) {

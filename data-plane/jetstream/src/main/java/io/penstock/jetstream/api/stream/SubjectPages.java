@@ -19,6 +19,7 @@ import io.penstock.storage.StreamStore;
 import io.penstock.storage.SubjectState;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
+import java.util.List;
 
 /** Answers {@code STREAM.SUBJECTS}: one page of a stream's subjects in byte order, at the cost of the page. */
 public final class SubjectPages {
@@ -32,18 +33,23 @@ public final class SubjectPages {
     /** Index entries that one request reads at most, matching or not. */
     private static final int MAX_SCANNED = 20_000;
 
+    /** The same for a request with {@code contains}, whose pages are mostly empty. */
+    private static final int MAX_SEARCHED = 100_000;
+
     /** Begins a cursor that is not UTF-8 and is therefore written in hex. No subject contains a space. */
     private static final String HEX_CURSOR = "hex ";
 
     record Request(
             @JsonProperty("prefix") String prefix,
             @JsonProperty("filter") String filter,
+            @JsonProperty("contains") String contains,
             @JsonProperty("after") String after,
             @JsonProperty("limit") Integer limit) {
 
         Request {
             prefix = prefix == null ? "" : prefix;
             filter = filter == null ? "" : filter;
+            contains = contains == null ? "" : contains;
             after = after == null ? "" : after;
             limit = limit == null ? DEFAULT_LIMIT : limit;
         }
@@ -63,6 +69,9 @@ public final class SubjectPages {
         }
         if (!request.filter().isEmpty() && !Subjects.isValidPattern(Subjects.fromUtf8(request.filter()))) {
             throw badRequest("filter is not a valid subject pattern");
+        }
+        if (request.contains().getBytes(StandardCharsets.UTF_8).length > TextSearch.MAX_BYTES) {
+            throw badRequest("contains has at most " + TextSearch.MAX_BYTES + " bytes");
         }
         SlicedRequest.start(call, Calls.stream(call, name), new Page(call, request));
     }
@@ -96,6 +105,10 @@ public final class SubjectPages {
         private final SubjectFilter filter;
         private final String prefix;
         private final int limit;
+
+        /** Looks behind the prefix; null for every subject. */
+        private final TextSearch search;
+
         private final ObjectNode fields = JetStreamJson.object();
         private final ArrayNode subjects = fields.putArray("subjects");
         private String after;
@@ -110,6 +123,9 @@ public final class SubjectPages {
             this.filter = SubjectFilter.of(Subjects.fromUtf8(request.filter()));
             this.prefix = Subjects.fromUtf8(request.prefix());
             this.limit = request.limit();
+            this.search = request.contains().isEmpty()
+                    ? null
+                    : new TextSearch(List.of(request.contains().getBytes(StandardCharsets.UTF_8)));
             this.after = subjectOf(request.after());
         }
 
@@ -121,7 +137,7 @@ public final class SubjectPages {
             }
             after = store.subjects(filter, prefix, after, Slices.SUBJECTS, this::add);
             scanned += Slices.SUBJECTS;
-            if (after != null && hasRoom() && scanned < MAX_SCANNED) {
+            if (after != null && hasRoom() && scanned < (search == null ? MAX_SCANNED : MAX_SEARCHED)) {
                 return SlicedRequest.Next.STEP;
             }
             if (after != null && hasMore(store)) {
@@ -140,6 +156,9 @@ public final class SubjectPages {
         }
 
         private boolean add(String subject, SubjectState state) {
+            if (search != null && !search.isIn(subject, prefix.length())) {
+                return true;
+            }
             subjects.addObject()
                     .put("subject", Subjects.toUtf8(subject))
                     .put("messages", state.messages())
