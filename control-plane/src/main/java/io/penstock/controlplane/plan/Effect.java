@@ -14,10 +14,11 @@ enum Effect {
 
     /** Taking a revocation back is no deletion. */
     private static final Pattern CHANGING = Pattern.compile(
-            "PATCH .*|POST .*/actions/(?:rotate|pause|resume|reset|unpin|redrive)|DELETE .*/revocations/\\{[^/]*}");
+            "PATCH .*|POST .*/actions/(?:rotate|pause|resume|reset|unpin|redrive|promote)|DELETE .*/revocations/\\{[^/]*}");
 
     private static final Pattern REMOVING = Pattern.compile(
-            "(?:GET|DELETE) .*|POST .*/(?:actions/(?:revoke|purge|decline|discard|cancel-redrive)|revocations|onboarding/dismiss)");
+            "(?:GET|DELETE) .*|POST .*/(?:actions/(?:revoke|purge|decline|discard|cancel-redrive|kick|check|dismiss|restore-finding)"
+                    + "|revocations|onboarding/dismiss)");
 
     /** Starting an organisation and accepting an invitation check the standing themselves. */
     private static final Pattern OUTSIDE = Pattern.compile("\\w+ /v1/staff/.*"
