@@ -51,6 +51,11 @@ public interface Account {
 
     void updateTraceSampling(TraceSampling sampling);
 
+    /** Whether none of its messages and interest cross a gateway. */
+    boolean isRegionLocal();
+
+    void setRegionLocal(boolean local);
+
     /** The restriction in force. */
     Restriction restriction();
 

@@ -2,6 +2,7 @@ package io.penstock.broker;
 
 import io.penstock.broker.memory.MemoryStats;
 import io.penstock.broker.options.BrokerOptions;
+import io.penstock.broker.region.RegionView;
 import io.penstock.broker.route.ClusterView;
 import io.penstock.broker.route.RouteSnapshot;
 import java.net.InetSocketAddress;
@@ -27,6 +28,9 @@ public interface Broker extends AutoCloseable {
     ClusterView cluster();
 
     LeafNodes leaves();
+
+    /** The other regions; none without {@link BrokerOptions#gateway()}. */
+    RegionView regions();
 
     /** Says where this node's peer link listens, for the others to know; before {@link #start}. */
     void announcePeerLink(String host, int port);

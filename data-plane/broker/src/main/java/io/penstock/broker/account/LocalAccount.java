@@ -52,6 +52,7 @@ public final class LocalAccount implements RoutingAccount {
     private volatile boolean gone;
     private volatile String publicName;
     private volatile boolean system;
+    private volatile boolean regionLocal;
     private volatile AccountLimits limits = AccountLimits.UNLIMITED;
     private volatile Restriction restriction = Restriction.NONE;
     private volatile JetStreamLimits jetStream;
@@ -164,6 +165,19 @@ public final class LocalAccount implements RoutingAccount {
         return restriction;
     }
 
+    @Override
+    public boolean isRegionLocal() {
+        return regionLocal;
+    }
+
+    @Override
+    public void setRegionLocal(boolean local) {
+        if (regionLocal != local) {
+            regionLocal = local;
+            graph.refresh();
+        }
+    }
+
     public void countSlowConsumer() {
         slowConsumers.increment();
     }
@@ -187,7 +201,7 @@ public final class LocalAccount implements RoutingAccount {
 
     void forgotten() {
         gone = true;
-        graph.close();
+        graph.refresh();
         memory.close();
     }
 

@@ -33,6 +33,7 @@ import io.penstock.broker.memory.MemoryStats;
 import io.penstock.broker.metering.TrafficStats;
 import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.options.WebSocketOptions;
+import io.penstock.broker.region.RegionView;
 import io.penstock.broker.route.ClusterView;
 import io.penstock.broker.route.RouteSnapshot;
 import io.penstock.broker.route.RouteTotals;
@@ -120,6 +121,11 @@ final class BrokerNode implements Broker {
     private List<String> leafUrls() {
         List<String> all = mesh == null ? List.of() : mesh.urls().leaves();
         return all.isEmpty() ? node.leafUrls() : all;
+    }
+
+    @Override
+    public RegionView regions() {
+        return RegionView.NONE;
     }
 
     @Override

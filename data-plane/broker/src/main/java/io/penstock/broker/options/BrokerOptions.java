@@ -1,6 +1,7 @@
 package io.penstock.broker.options;
 
 import io.penstock.broker.leaf.LeafOptions;
+import io.penstock.broker.region.GatewayOptions;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.tls.TlsOptions;
 import java.time.Duration;
@@ -175,6 +176,11 @@ public final class BrokerOptions {
         return values.cluster;
     }
 
+    /** The gateways to other regions, or null for none. */
+    public GatewayOptions gateway() {
+        return values.gateway;
+    }
+
     /** Leaf links in both directions; never null. */
     public LeafOptions leaves() {
         return values.leaves;
@@ -225,6 +231,7 @@ public final class BrokerOptions {
         private List<String> tags = List.of();
         private Map<String, String> metadata = Map.of();
         private ClusterOptions cluster;
+        private GatewayOptions gateway;
         private LeafOptions leaves = LeafOptions.NONE;
         private TraceOptions trace = TraceOptions.OFF;
         private int eventLoops = 0;
@@ -262,6 +269,7 @@ public final class BrokerOptions {
             copy.tags = tags;
             copy.metadata = metadata;
             copy.cluster = cluster;
+            copy.gateway = gateway;
             copy.leaves = leaves;
             copy.trace = trace;
             copy.eventLoops = eventLoops;
@@ -409,6 +417,11 @@ public final class BrokerOptions {
 
         public Builder metadata(Map<String, String> value) {
             this.metadata = Map.copyOf(value);
+            return this;
+        }
+
+        public Builder gateway(GatewayOptions value) {
+            this.gateway = value;
             return this;
         }
 

@@ -53,7 +53,8 @@ public record ClusterOptions(
         int pingMax,
         Duration writeDeadline,
         boolean retryWrites,
-        String peerListen) {
+        String peerListen)
+        implements PeerAdmission {
 
     public ClusterOptions {
         routes = List.copyOf(routes);
@@ -64,9 +65,14 @@ public record ClusterOptions(
         }
     }
 
-    /** Whether a node that dials must show user and password. */
-    public boolean asksForPassword() {
-        return user != null && callerNames.isEmpty();
+    @Override
+    public String block() {
+        return "cluster";
+    }
+
+    @Override
+    public List<RouteAddress> knownAddresses() {
+        return routes;
     }
 
     public static Builder builder() {

@@ -8,27 +8,27 @@ import java.util.Set;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * Which certificates are those of nodes of this cluster: signed by the authority, pinned if any are, and, of a node that
- * dials, with a name that {@link ClusterOptions#callerNames()} asks for. Judged within the handshake, so that nothing is
+ * Which certificates are those of other nodes: signed by the authority, pinned if any are, and, of a node that
+ * dials, with a name that {@link PeerAdmission#callerNames()} asks for. Judged within the handshake, so that nothing is
  * ever read from anybody else.
  */
 final class NodeCertificates implements X509TrustManager {
     private final X509TrustManager authority;
-    private final ClusterOptions cluster;
+    private final PeerAdmission admission;
 
-    NodeCertificates(X509TrustManager authority, ClusterOptions cluster) {
+    NodeCertificates(X509TrustManager authority, PeerAdmission admission) {
         this.authority = authority;
-        this.cluster = cluster;
+        this.admission = admission;
     }
 
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
         authority.checkClientTrusted(chain, type);
         requirePinned(chain[0]);
-        Set<CallerName> names = cluster.callerNames();
+        Set<CallerName> names = admission.callerNames();
         if (!names.isEmpty() && names.stream().noneMatch(name -> has(chain[0], name))) {
             throw new CertificateException("the certificate of " + chain[0].getSubjectX500Principal()
-                    + " does not have the name that cluster.tls asks for: " + names);
+                    + " does not have the name that " + admission.block() + ".tls asks for: " + names);
         }
     }
 
@@ -40,14 +40,16 @@ final class NodeCertificates implements X509TrustManager {
 
     private boolean has(X509Certificate certificate, CallerName name) {
         return switch (name) {
-            case USER -> cluster.user() != null && CertificateNames.match(certificate, Set.of(cluster.user())) != null;
+            case USER ->
+                admission.user() != null && CertificateNames.match(certificate, Set.of(admission.user())) != null;
             case KNOWN_HOST ->
-                cluster.routes().stream().anyMatch(route -> CertificateNames.isForHost(certificate, route.host()));
+                admission.knownAddresses().stream()
+                        .anyMatch(route -> CertificateNames.isForHost(certificate, route.host()));
         };
     }
 
     private void requirePinned(X509Certificate certificate) throws CertificateException {
-        Set<String> pinned = cluster.tls().pinnedCertificates();
+        Set<String> pinned = admission.tls().pinnedCertificates();
         if (!pinned.isEmpty() && !pinned.contains(TlsEndpoint.pin(certificate))) {
             throw new CertificateException("the node's certificate is not pinned: " + TlsEndpoint.pin(certificate));
         }

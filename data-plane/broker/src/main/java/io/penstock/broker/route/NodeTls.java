@@ -10,7 +10,7 @@ import java.util.Set;
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 /**
- * TLS between nodes, for routes and peer links alike: each side shows its certificate, who dials checks that it is for the
+ * TLS between nodes, for routes, peer links and gateways: each side shows its certificate, who dials checks that it is for the
  * address it dialled, and both ask {@link NodeCertificates}. Immutable.
  */
 public final class NodeTls {
@@ -21,27 +21,27 @@ public final class NodeTls {
     }
 
     /**
-     * Reads the files of {@code cluster.tls}; null when there is no such block.
+     * Reads the files of the block's {@code tls}; null when it has none.
      *
      * @throws IllegalArgumentException naming the files that cannot be used
      */
-    public static NodeTls of(ClusterOptions cluster) {
-        TlsOptions options = cluster.tls();
+    public static NodeTls of(PeerAdmission admission) {
+        TlsOptions options = admission.tls();
         if (options == null) {
             return null;
         }
         try {
             return new NodeTls(
-                    new TlsEndpoint(options, new NodeCertificates(Authorities.of(options.caFile()), cluster)));
+                    new TlsEndpoint(options, new NodeCertificates(Authorities.of(options.caFile()), admission)));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("cluster.tls cannot be used: " + e.getMessage(), e);
+            throw new IllegalArgumentException(admission.block() + ".tls cannot be used: " + e.getMessage(), e);
         }
     }
 
     /** Whether the node on this open connection showed a key that {@code pinned_certs} no longer lists. */
-    public static boolean isUnpinned(Channel channel, ClusterOptions cluster) {
+    public static boolean isUnpinned(Channel channel, PeerAdmission admission) {
         SslHandler handler = channel.pipeline().get(SslHandler.class);
-        Set<String> pins = cluster.tls() == null ? Set.of() : cluster.tls().pinnedCertificates();
+        Set<String> pins = admission.tls() == null ? Set.of() : admission.tls().pinnedCertificates();
         if (pins.isEmpty() || handler == null || !handler.handshakeFuture().isSuccess()) {
             return false;
         }

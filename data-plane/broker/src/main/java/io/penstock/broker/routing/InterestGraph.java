@@ -239,8 +239,8 @@ public final class InterestGraph {
         return interest;
     }
 
-    /** Drops the cached plans and has all interest announced again, after the account was removed. */
-    public void close() {
+    /** Drops the cached plans and has all interest announced again. */
+    public void refresh() {
         laneStates().forEach(state -> state.plans.clear());
         if (announcer != null) {
             List.copyOf(interest.all()).forEach(announcer::interestChanged);
