@@ -8,6 +8,9 @@ public final class Management {
     /** Prefix of their inboxes. No other client may publish to one, name one as its reply, or receive what goes there. */
     public static final String INBOX_PREFIX = "_INBOX._penstock.";
 
+    /** Prefix of the queue groups of live tails. They get messages, but no consumer delivers because of them. */
+    public static final String TAIL_QUEUE_PREFIX = "_penstock_tail_";
+
     /** Most management connections of one account on one node. */
     public static final int MAX_CONNECTIONS = 32;
 

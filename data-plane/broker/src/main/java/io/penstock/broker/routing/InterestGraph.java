@@ -3,6 +3,7 @@ package io.penstock.broker.routing;
 import io.penstock.broker.Connection;
 import io.penstock.broker.InterestListener;
 import io.penstock.broker.InterestStats;
+import io.penstock.broker.Management;
 import io.penstock.broker.SubjectRewrite;
 import io.penstock.broker.Subscription;
 import io.penstock.broker.internal.InternalClient;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
 /** The subscriptions of one account, and the delivery plans that each lane has derived from them. Any thread. */
@@ -33,7 +35,8 @@ public final class InterestGraph {
     private final String account;
     private final AccountMemory memory;
     private final AccountLane[] lanes;
-    private final InterestWatches watches = new InterestWatches(tree);
+    private final InterestWatches watches = new InterestWatches(this::hasInterest);
+    private final AtomicInteger tails = new AtomicInteger();
     private final List<InterestListener> listeners = new CopyOnWriteArrayList<>();
     private final LocalInterest interest = new LocalInterest();
     private final LongAdder remoteSubscriptions = new LongAdder();
@@ -118,6 +121,9 @@ public final class InterestGraph {
     }
 
     public void add(SubscriptionEntry sub) {
+        if (isTail(sub)) {
+            tails.incrementAndGet();
+        }
         if (!sub.isReported()) {
             // No lock: shadows are added while that of another account is held.
             tree.add(sub.pattern(), sub.queue(), sub);
@@ -147,6 +153,9 @@ public final class InterestGraph {
                     listener.unsubscribed(sub);
                 }
             }
+        }
+        if (isTail(sub)) {
+            tails.decrementAndGet();
         }
         afterChange(sub, false);
         if (sub.isShadow()) {
@@ -266,9 +275,21 @@ public final class InterestGraph {
         return all;
     }
 
+    /** Whether anybody but a live tail would get a message on this subject. */
     public boolean hasInterest(String subject) {
         byte[] bytes = subject.getBytes(StandardCharsets.ISO_8859_1);
-        return tree.hasInterest(bytes, 0, bytes.length);
+        if (!tree.hasInterest(bytes, 0, bytes.length)) {
+            return false;
+        }
+        if (tails.get() == 0) {
+            return true;
+        }
+        SubjectTree.Match<SubscriptionEntry> match = tree.match(subject);
+        return match.plain().length > 0 || Arrays.stream(match.queues()).anyMatch(group -> !isTail(group[0]));
+    }
+
+    private static boolean isTail(SubscriptionEntry sub) {
+        return sub.queue() != null && sub.queue().startsWith(Management.TAIL_QUEUE_PREFIX);
     }
 
     /** Whether a service import takes this subject of JetStream's API, on which nothing else subscribes locally. */

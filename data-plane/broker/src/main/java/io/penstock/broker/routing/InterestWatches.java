@@ -1,21 +1,20 @@
 package io.penstock.broker.routing;
 
 import io.penstock.broker.internal.InternalClient;
-import io.penstock.protocol.SubjectTree;
 import io.penstock.protocol.Subjects;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 
 /** Those who wait for interest in literal subjects of one account to come or go. */
 public final class InterestWatches {
-    private final SubjectTree<?> tree;
+    private final Predicate<String> hasInterest;
     private final Map<String, List<Watch>> bySubject = new ConcurrentHashMap<>();
 
-    InterestWatches(SubjectTree<?> tree) {
-        this.tree = tree;
+    InterestWatches(Predicate<String> hasInterest) {
+        this.hasInterest = hasInterest;
     }
 
     /** One watcher; what it was told last is guarded by its own monitor, so that its calls come in order. */
@@ -32,8 +31,7 @@ public final class InterestWatches {
         }
 
         private synchronized void look() {
-            byte[] bytes = subject.getBytes(StandardCharsets.ISO_8859_1);
-            boolean now = tree.hasInterest(bytes, 0, bytes.length);
+            boolean now = hasInterest.test(subject);
             if (!closed && (!told || now != present)) {
                 told = true;
                 present = now;
