@@ -2,6 +2,7 @@ package io.penstock.accountservice;
 
 import io.penstock.accountservice.sync.Reconciler;
 import io.penstock.accountservice.sync.SystemConnection;
+import io.penstock.accountservice.sync.SystemConnections;
 import jakarta.enterprise.context.ApplicationScoped;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
@@ -11,11 +12,11 @@ import org.eclipse.microprofile.health.Readiness;
 @Readiness
 @ApplicationScoped
 class BrokerHealth implements HealthCheck {
-    private final SystemConnection connection;
+    private final SystemConnections system;
     private final Reconciler reconciler;
 
-    BrokerHealth(SystemConnection connection, Reconciler reconciler) {
-        this.connection = connection;
+    BrokerHealth(SystemConnections system, Reconciler reconciler) {
+        this.system = system;
         this.reconciler = reconciler;
     }
 
@@ -23,8 +24,14 @@ class BrokerHealth implements HealthCheck {
     public HealthCheckResponse call() {
         return HealthCheckResponse.named("broker")
                 .up()
-                .withData("connected", connection.isConnected())
-                .withData("nodes", connection.nodes())
+                .withData("connected", !system.connected().isEmpty())
+                .withData(
+                        "nodes",
+                        system.connected().stream()
+                                .mapToInt(SystemConnection::nodes)
+                                .sum())
+                .withData(
+                        "regions_away", system.all().size() - system.connected().size())
                 .withData("repairs", reconciler.repairs())
                 .build();
     }

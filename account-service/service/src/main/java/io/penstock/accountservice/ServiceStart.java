@@ -7,7 +7,7 @@ import io.penstock.accountservice.changes.ChangeIntake;
 import io.penstock.accountservice.issue.ConnectionEvidence;
 import io.penstock.accountservice.operator.OperatorBootstrap;
 import io.penstock.accountservice.sync.Reconciler;
-import io.penstock.accountservice.sync.SystemConnection;
+import io.penstock.accountservice.sync.SystemConnections;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import io.quarkus.runtime.StartupEvent;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -23,7 +23,7 @@ class ServiceStart {
     private final OperatorBootstrap bootstrap;
     private final RevocationJournal revocations;
     private final AuditLog audit;
-    private final SystemConnection connection;
+    private final SystemConnections system;
     private final Reconciler reconciler;
     private final ConnectionEvidence evidence;
     private final ChangeIntake changes;
@@ -32,14 +32,14 @@ class ServiceStart {
             OperatorBootstrap bootstrap,
             RevocationJournal revocations,
             AuditLog audit,
-            SystemConnection connection,
+            SystemConnections system,
             Reconciler reconciler,
             ConnectionEvidence evidence,
             ChangeIntake changes) {
         this.bootstrap = bootstrap;
         this.revocations = revocations;
         this.audit = audit;
-        this.connection = connection;
+        this.system = system;
         this.reconciler = reconciler;
         this.evidence = evidence;
         this.changes = changes;
@@ -50,7 +50,7 @@ class ServiceStart {
         int _ = revocations.reconcile();
         evidence.start();
         changes.start();
-        connection.start(reconciler::compareAll, this::event);
+        system.start(reconciler::compare, this::event);
         reconciler.start();
         Thread.ofVirtual().name("audit-check").start(this::checkAudit);
     }

@@ -20,7 +20,7 @@ import io.penstock.accountservice.operator.OperatorKeys;
 import io.penstock.accountservice.operator.SystemUser;
 import io.penstock.accountservice.store.OperatorEntity;
 import io.penstock.accountservice.sync.NodeClaims;
-import io.penstock.accountservice.sync.SystemConnection;
+import io.penstock.accountservice.sync.SystemConnections;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.AccountLimits;
 import io.penstock.claims.CredentialsFile;
@@ -58,7 +58,7 @@ abstract class NodeChecks {
             JetStreamOptions.builder().requestTimeout(LIMIT).build();
 
     @Inject
-    SystemConnection system;
+    SystemConnections system;
 
     @Inject
     SystemUser systemUser;
@@ -275,10 +275,11 @@ abstract class NodeChecks {
                 "/accounts/" + account + "/revocations",
                 Map.of("user_public_key", issued.text("user_public_key"), "reason", "leak"));
         String current = awaitOther(resolverFile(publicKey), old);
-        NodeClaims.Outcome pushed = system.push(old);
+        NodeClaims.Outcome pushed = system.all().getFirst().push(old);
         assertThat(pushed.complete()).as(pushed.toString()).isTrue();
         await().atMost(LIMIT)
-                .untilAsserted(() -> assertThat(system.lookup(publicKey)).containsExactly(current));
+                .untilAsserted(() ->
+                        assertThat(system.all().getFirst().lookup(publicKey)).containsExactly(current));
         assertRefused(issued.text("creds"));
     }
 
@@ -414,7 +415,7 @@ abstract class NodeChecks {
         String system = JwtDecoder.decodeAccount(current).registered().subject();
         await().atMost(LIMIT)
                 .ignoreExceptions()
-                .until(() -> this.system.lookup(system).equals(List.of(current)));
+                .until(() -> this.system.all().getFirst().lookup(system).equals(List.of(current)));
         if (!publishesAuditEvents()) {
             return;
         }

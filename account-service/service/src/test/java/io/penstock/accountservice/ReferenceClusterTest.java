@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.penstock.accountservice.TestingControlPlane.Answer;
-import io.penstock.accountservice.sync.SystemConnection;
+import io.penstock.accountservice.sync.SystemConnections;
 import io.penstock.claims.TestingNatsServer;
 import io.quarkus.test.common.QuarkusTestResource;
 import io.quarkus.test.junit.QuarkusTest;
@@ -28,7 +28,7 @@ class ReferenceClusterTest {
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
     @Inject
-    SystemConnection system;
+    SystemConnections system;
 
     private final TestingControlPlane controlPlane = new TestingControlPlane(TestingEnvironment.statementSecret());
     private final String account = "acc_" + UUID.randomUUID().toString().replace("-", "");
@@ -80,7 +80,8 @@ class ReferenceClusterTest {
         await().atMost(LIMIT)
                 .untilAsserted(() -> assertThat(resolverFile("n2", publicKey)).hasContent(after));
         await().atMost(LIMIT)
-                .untilAsserted(() -> assertThat(system.lookup(publicKey)).containsExactly(after, after));
+                .untilAsserted(() ->
+                        assertThat(system.all().getFirst().lookup(publicKey)).containsExactly(after, after));
     }
 
     @Test
@@ -104,7 +105,7 @@ class ReferenceClusterTest {
     }
 
     private int nodes() {
-        return system.isConnected() ? system.nodes() : 0;
+        return system.all().getFirst().isConnected() ? system.all().getFirst().nodes() : 0;
     }
 
     private TestingNatsServer launch(String name, int port, int route, int peer) throws IOException {

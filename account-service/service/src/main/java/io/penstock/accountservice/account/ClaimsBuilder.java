@@ -34,9 +34,18 @@ public class ClaimsBuilder {
     private final Revocations revocations;
     private final Specs specs;
     private final KeyVault vault;
+    private final OpenRegions regions;
     private final Clock clock;
 
-    ClaimsBuilder(Accounts accounts, Groups groups, Revocations revocations, Specs specs, KeyVault vault, Clock clock) {
+    ClaimsBuilder(
+            Accounts accounts,
+            Groups groups,
+            Revocations revocations,
+            Specs specs,
+            KeyVault vault,
+            OpenRegions regions,
+            Clock clock) {
+        this.regions = regions;
         this.accounts = accounts;
         this.groups = groups;
         this.revocations = revocations;
@@ -58,7 +67,7 @@ public class ClaimsBuilder {
                                 .map(ValidationResults.Issue::description),
                         results.mistakes().stream())
                 .toList());
-        return claims;
+        return regions.withDefault(claims);
     }
 
     /**

@@ -18,6 +18,7 @@ public class Housekeeping {
     private final Groups groups;
     private final GroupService groupService;
     private final RevocationService revocationService;
+    private final OpenRegions regions;
     private final Clock clock;
     // Owned by the reconciler's thread.
     private Instant nextPruning = Instant.MIN;
@@ -29,11 +30,13 @@ public class Housekeeping {
             Groups groups,
             GroupService groupService,
             RevocationService revocationService,
+            OpenRegions regions,
             Clock clock) {
         this.accounts = accounts;
         this.groups = groups;
         this.groupService = groupService;
         this.revocationService = revocationService;
+        this.regions = regions;
         this.clock = clock;
     }
 
@@ -50,7 +53,7 @@ public class Housekeeping {
         if (!managementGroupsChecked) {
             managementGroupsChecked = true;
             for (String accountId : QuarkusTransaction.requiringNew().call(accounts::liveIds)) {
-                if (groupService.refreshManagementGroup(accountId)) {
+                if (groupService.refreshManagementGroup(accountId) || regions.refresh(accountId)) {
                     changed.add(accountId);
                 }
             }

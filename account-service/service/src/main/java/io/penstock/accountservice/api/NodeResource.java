@@ -2,7 +2,7 @@ package io.penstock.accountservice.api;
 
 import io.penstock.accountservice.problem.ProblemException;
 import io.penstock.accountservice.sync.NodeCapacity;
-import io.penstock.accountservice.sync.SystemConnection;
+import io.penstock.accountservice.sync.SystemConnections;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.ws.rs.GET;
 import jakarta.ws.rs.Path;
@@ -12,9 +12,9 @@ import java.util.List;
 @Path("/internal/v1/nodes")
 @RunOnVirtualThread
 public class NodeResource {
-    private final SystemConnection system;
+    private final SystemConnections system;
 
-    NodeResource(SystemConnection system) {
+    NodeResource(SystemConnections system) {
         this.system = system;
     }
 
@@ -23,7 +23,9 @@ public class NodeResource {
 
     @GET
     public NodesView get() {
-        List<NodeCapacity> nodes = system.isConnected() ? system.capacities() : List.of();
+        List<NodeCapacity> nodes = system.connected().stream()
+                .flatMap(region -> region.capacities().stream())
+                .toList();
         if (nodes.isEmpty()) {
             throw ProblemException.unavailable("broker_unavailable", "no node of the broker answers");
         }

@@ -5,6 +5,7 @@ import io.smallrye.config.WithDefault;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** Settings of the service. Every key can also be given as an environment variable. */
@@ -17,6 +18,13 @@ public interface ServiceConfig {
     Bootstrap bootstrap();
 
     Broker broker();
+
+    /** Names of the regions, which are those of their clusters. The first is the default region. */
+    @WithDefault("default")
+    List<String> regions();
+
+    /** The regions after the first, by name. */
+    Map<String, Region> region();
 
     Sync sync();
 
@@ -78,6 +86,12 @@ public interface ServiceConfig {
         /** How long the service's own system user token is valid; a new one is made at each connect. */
         @WithDefault("24h")
         Duration userTtl();
+    }
+
+    /** A further region. */
+    interface Region {
+        /** Client URLs of its nodes. */
+        Optional<List<String>> brokerUrls();
     }
 
     /** Bringing claims to the nodes. */

@@ -18,6 +18,9 @@ public final class MeteringAccount {
     public static final KeyRef BILLING_KEY = new KeyRef(OWNER, "metering-billing", 1);
     static final KeyRef IDENTITY = new KeyRef(OWNER, "metering-identity", 1);
 
+    /** Nothing of the account crosses a gateway, so each region has a usage stream of its own. */
+    private static final String REGION_LOCAL = "penstock-region-local";
+
     private static final List<String> BILLING_PUBLISHES = List.of(
             "$JS.API.STREAM.INFO.USAGE",
             "$JS.API.CONSUMER.CREATE.USAGE.billing",
@@ -38,6 +41,7 @@ public final class MeteringAccount {
         // The nodes bound the stream themselves.
         JetStreamClaimLimits filesOnly = new JetStreamClaimLimits(0, -1, -1, -1, -1, -1, -1, false);
         return AccountClaims.builder(publicKey, "METERING")
+                .tags(List.of(REGION_LOCAL))
                 .limits(AccountLimits.UNLIMITED.withJetStream(filesOnly))
                 .signingKeys(List.of(new SigningKey(
                         billingKey, new SigningKey.Scope("billing", billing, "Consumes the usage stream"))))

@@ -88,7 +88,7 @@ public class OperatorBootstrap {
                 ensure(MeteringAccount.BILLING_KEY, KeyType.ACCOUNT));
         AccountClaims stored =
                 operator.meteringAccountJwt == null ? null : decode(operator.meteringAccountJwt, "metering");
-        if (stored == null || !hasSameRole(stored, wanted)) {
+        if (stored == null || !hasSameRole(stored, wanted) || !stored.tags().equals(wanted.tags())) {
             long issuedAt = stored == null ? clock.instant().getEpochSecond() : after(stored);
             operator.meteringAccountPublicKey = wanted.subject();
             operator.meteringAccountJwt = operatorKeys.signAccount(wanted, issuedAt);

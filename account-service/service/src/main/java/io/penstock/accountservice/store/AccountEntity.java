@@ -58,6 +58,10 @@ public class AccountEntity {
     @Column(name = "jwt_iat")
     public long jwtIat;
 
+    /** The regions that have not confirmed the claims signed last, separated by commas. */
+    @Column(name = "regions_behind")
+    public String regionsBehind = "";
+
     @Column(name = "last_error")
     public String lastError;
 
@@ -70,7 +74,7 @@ public class AccountEntity {
     @Column(name = "deleted_at")
     public Instant deletedAt;
 
-    /** Whether all nodes have confirmed everything asked for. */
+    /** Whether the nodes have confirmed everything asked for, apart from those of {@link #regionsBehind}. */
     public SyncState syncState() {
         if (syncedRevision == revision) {
             return SyncState.SYNCED;

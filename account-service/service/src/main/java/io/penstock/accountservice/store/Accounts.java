@@ -23,6 +23,17 @@ public class Accounts implements PanacheRepositoryBase<AccountEntity, String> {
                 .getResultList();
     }
 
+    /** Ids of accounts whose claims signed last this region has not confirmed. */
+    public List<String> idsBehindIn(String region) {
+        return getEntityManager()
+                .createQuery(
+                        "select accountId from AccountEntity where regionsBehind <> ''"
+                                + " and locate(:region, concat(',', regionsBehind, ',')) > 0",
+                        String.class)
+                .setParameter("region", "," + region + ",")
+                .getResultList();
+    }
+
     /** Ids of accounts whose latest change is not confirmed by all nodes. */
     public List<String> unsyncedIds() {
         return getEntityManager()

@@ -1,6 +1,7 @@
 package io.penstock.accountservice.sync;
 
 import io.penstock.accountservice.account.ClaimsBuilder;
+import io.penstock.accountservice.account.OpenRegions;
 import io.penstock.accountservice.audit.AuditLog;
 import io.penstock.accountservice.custody.KeyVault;
 import io.penstock.accountservice.operator.OperatorKeys;
@@ -33,7 +34,8 @@ public class AccountSync {
     private final Accounts accounts;
     private final ClaimsBuilder builder;
     private final OperatorKeys operator;
-    private final NodeClaims nodes;
+    private final SystemConnections system;
+    private final OpenRegions regions;
     private final KeyVault vault;
     private final AuditLog audit;
     private final EntityManager entities;
@@ -43,7 +45,8 @@ public class AccountSync {
             Accounts accounts,
             ClaimsBuilder builder,
             OperatorKeys operator,
-            NodeClaims nodes,
+            SystemConnections system,
+            OpenRegions regions,
             KeyVault vault,
             AuditLog audit,
             EntityManager entities,
@@ -51,7 +54,8 @@ public class AccountSync {
         this.accounts = accounts;
         this.builder = builder;
         this.operator = operator;
-        this.nodes = nodes;
+        this.system = system;
+        this.regions = regions;
         this.vault = vault;
         this.audit = audit;
         this.entities = entities;
@@ -59,7 +63,8 @@ public class AccountSync {
     }
 
     /** What is to be pushed. */
-    private record Signed(String jwt, String hash, long revision, long generation, String deletion, String publicKey) {}
+    private record Signed(
+            String jwt, long revision, long generation, String deletion, String publicKey, List<String> open) {}
 
     /** Brings the account's latest claims to all nodes. Throws what stands in the way, after recording it. */
     void run(String accountId) {
@@ -68,8 +73,11 @@ public class AccountSync {
             try {
                 Signed signed = QuarkusTransaction.requiringNew().call(() -> sign(accountId));
                 if (signed != null) {
-                    deliver(signed);
-                    QuarkusTransaction.requiringNew().run(() -> record(accountId, signed));
+                    Delivery delivery = deliver(signed);
+                    QuarkusTransaction.requiringNew().run(() -> record(accountId, signed, delivery));
+                    delivery.failure().ifPresent(reason -> {
+                        throw new IllegalStateException(reason);
+                    });
                 }
             } catch (RuntimeException e) {
                 QuarkusTransaction.requiringNew().run(() -> recordFailure(accountId, e.getMessage()));
@@ -78,8 +86,8 @@ public class AccountSync {
         });
     }
 
-    /** Whether all nodes hold the account's signed claims. True too for an account that has left them. */
-    boolean isOnAllNodes(String accountId) {
+    /** Whether all nodes of a region hold the account's signed claims. True too for an account that has left them. */
+    boolean isOnAllNodes(String accountId, NodeClaims nodes) {
         AccountEntity account = QuarkusTransaction.requiringNew().call(() -> accounts.findById(accountId));
         if (account == null || account.jwt == null || account.state == AccountState.DELETED) {
             return true;
@@ -125,36 +133,25 @@ public class AccountSync {
         String deletion = account.state == AccountState.DELETING ? operator.signDeletion(account.publicKey) : null;
         return new Signed(
                 account.jwt,
-                account.jwtHash,
                 account.signedRevision,
                 account.signedGeneration,
                 deletion,
-                account.publicKey);
+                account.publicKey,
+                regions.of(account));
     }
 
-    private void deliver(Signed signed) {
-        // An account that is to be deleted loses its signing keys first: that disconnects its users everywhere.
-        require(nodes.push(signed.jwt()));
-        if (signed.deletion() != null) {
-            require(nodes.delete(signed.deletion()));
+    private Delivery deliver(Signed signed) {
+        return signed.deletion() == null
+                ? Delivery.update(system.all(), signed.open(), signed.publicKey(), signed.jwt())
+                : Delivery.remove(system.all(), signed.jwt(), signed.deletion());
+    }
+
+    private void record(String accountId, Signed signed, Delivery delivery) {
+        AccountEntity account = accounts.lock(accountId).orElseThrow();
+        account.regionsBehind = String.join(",", delivery.behind());
+        if (delivery.failure().isPresent()) {
             return;
         }
-        for (String jwt : nodes.lookup(signed.publicKey())) {
-            if (!Tokens.hash(jwt).equals(signed.hash())) {
-                throw new IllegalStateException("a node confirmed the claims but holds others");
-            }
-        }
-    }
-
-    private static void require(NodeClaims.Outcome outcome) {
-        if (!outcome.complete()) {
-            throw new IllegalStateException(
-                    outcome.errors().isEmpty() ? "no node answered" : String.join("; ", outcome.errors()));
-        }
-    }
-
-    private void record(String accountId, Signed signed) {
-        AccountEntity account = accounts.lock(accountId).orElseThrow();
         account.syncedRevision = Math.max(account.syncedRevision, signed.revision());
         account.observedGeneration = Math.max(account.observedGeneration, signed.generation());
         account.syncedAt = clock.instant();

@@ -2,7 +2,7 @@ package io.penstock.accountservice.sync;
 
 import java.util.List;
 
-/** The claims of accounts on the nodes. */
+/** The claims of accounts on the nodes of one region. */
 public interface NodeClaims {
     /**
      * What the nodes said to a change.
@@ -17,6 +17,8 @@ public interface NodeClaims {
             return nodes > 0 && confirmed >= nodes && errors.isEmpty();
         }
     }
+
+    String region();
 
     /** Whether there is a connection to a node. */
     boolean isConnected();

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -17,6 +18,19 @@ final class NodeReplies {
 
     NodeReplies(ObjectMapper json) {
         this.json = json;
+    }
+
+    /** The body of a question to all nodes that only those of one cluster answer. */
+    static byte[] clusterFilter(ObjectMapper json, String cluster) {
+        return json.createObjectNode()
+                .put("cluster", cluster)
+                .put("exact_match", true)
+                .toString()
+                .getBytes(StandardCharsets.UTF_8);
+    }
+
+    boolean isFromCluster(byte[] body, String cluster) {
+        return cluster.equals(parse(body).at("/server/cluster").textValue());
     }
 
     /** Id of the node in an identity reply, or null. */

@@ -8,11 +8,14 @@ import io.penstock.accountservice.store.OperatorEntity;
 import io.quarkus.narayana.jta.QuarkusTransaction;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.jboss.logging.Logger;
 
 /**
@@ -23,11 +26,12 @@ import org.jboss.logging.Logger;
 public class Reconciler {
     private static final Logger LOG = Logger.getLogger(Reconciler.class);
     private static final long HOUSEKEEPING_SECONDS = 2;
+    private static final long COUNT_NODES_SECONDS = 10;
 
     private final Accounts accounts;
     private final AccountSync sync;
     private final SyncQueue queue;
-    private final SystemConnection connection;
+    private final SystemConnections system;
     private final OperatorKeys operatorKeys;
     private final Housekeeping housekeeping;
     private final ServiceConfig config;
@@ -39,14 +43,14 @@ public class Reconciler {
             Accounts accounts,
             AccountSync sync,
             SyncQueue queue,
-            SystemConnection connection,
+            SystemConnections system,
             OperatorKeys operatorKeys,
             Housekeeping housekeeping,
             ServiceConfig config) {
         this.accounts = accounts;
         this.sync = sync;
         this.queue = queue;
-        this.connection = connection;
+        this.system = system;
         this.operatorKeys = operatorKeys;
         this.housekeeping = housekeeping;
         this.config = config;
@@ -56,7 +60,12 @@ public class Reconciler {
     public void start() {
         long interval = config.sync().reconcileInterval().toMillis();
         var _ = timer.scheduleWithFixedDelay(
-                () -> guarded("comparing claims", this::compareAll), interval, interval, TimeUnit.MILLISECONDS);
+                () -> inEachRegion("comparing claims", this::compare), interval, interval, TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleWithFixedDelay(
+                () -> inEachRegion("counting nodes", SystemConnection::refreshNodes),
+                COUNT_NODES_SECONDS,
+                COUNT_NODES_SECONDS,
+                TimeUnit.SECONDS);
         var _ = timer.scheduleWithFixedDelay(
                 () -> guarded("housekeeping", this::tidyUp),
                 HOUSEKEEPING_SECONDS,
@@ -64,30 +73,30 @@ public class Reconciler {
                 TimeUnit.SECONDS);
     }
 
-    /** A whole round now, on the caller's thread. */
-    public void compareAll() {
-        if (!connection.isConnected()) {
-            return;
-        }
+    private void inEachRegion(String what, Consumer<SystemConnection> work) {
+        system.connected().forEach(region -> guarded(what + " in " + region.region(), () -> work.accept(region)));
+    }
+
+    /** A whole round for one region now, on the caller's thread. What it is known to lack goes first. */
+    public void compare(SystemConnection connection) {
         connection.refreshNodes();
-        guarded("comparing the system account", this::compareSystemAccount);
-        guarded("comparing the metering account", this::compareMeteringAccount);
-        List<String> all = QuarkusTransaction.requiringNew().call(accounts::liveIds);
-        List<String> unsynced = QuarkusTransaction.requiringNew().call(accounts::unsyncedIds);
-        for (String accountId : all) {
-            boolean waiting = unsynced.contains(accountId);
-            if (!waiting && !sync.isOnAllNodes(accountId)) {
+        Set<String> lacking = new HashSet<>(QuarkusTransaction.requiringNew().call(accounts::unsyncedIds));
+        lacking.addAll(QuarkusTransaction.requiringNew().call(() -> accounts.idsBehindIn(connection.region())));
+        lacking.forEach(accountId -> {
+            var _ = queue.request(accountId);
+        });
+        guarded("comparing the system account", () -> compareSystemAccount(connection));
+        guarded("comparing the metering account", () -> compareMeteringAccount(connection));
+        for (String accountId : QuarkusTransaction.requiringNew().call(accounts::liveIds)) {
+            if (!lacking.contains(accountId) && !sync.isOnAllNodes(accountId, connection)) {
                 repairs.incrementAndGet();
-                waiting = true;
-            }
-            if (waiting) {
                 var _ = queue.request(accountId);
             }
         }
     }
 
     /** A node that started from the files of an earlier version has a system account that lacks rights of this service. */
-    private void compareSystemAccount() {
+    private void compareSystemAccount(SystemConnection connection) {
         OperatorEntity operator = QuarkusTransaction.requiringNew().call(operatorKeys::operator);
         List<String> held = connection.lookup(operator.systemAccountPublicKey);
         if (held.isEmpty() || !held.stream().allMatch(operator.systemAccountJwt::equals)) {
@@ -96,7 +105,7 @@ public class Reconciler {
         }
     }
 
-    private void compareMeteringAccount() {
+    private void compareMeteringAccount(SystemConnection connection) {
         OperatorEntity operator = QuarkusTransaction.requiringNew().call(operatorKeys::operator);
         List<String> held = connection.lookup(operator.meteringAccountPublicKey);
         if (held.size() < Math.max(1, connection.nodes())

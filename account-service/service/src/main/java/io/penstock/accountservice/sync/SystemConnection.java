@@ -10,8 +10,6 @@ import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.penstock.accountservice.config.ServiceConfig;
 import io.penstock.accountservice.operator.SystemUser;
-import jakarta.annotation.PreDestroy;
-import jakarta.enterprise.context.ApplicationScoped;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -23,11 +21,11 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jboss.logging.Logger;
 
-/** The one connection to the system account: claims go out on it, connection events come in. */
-@ApplicationScoped
-public class SystemConnection implements NodeClaims {
+/** The connection to the system account in one region: claims go out on it, connection events come in. */
+public final class SystemConnection implements NodeClaims {
     private static final Logger LOG = Logger.getLogger(SystemConnection.class);
     private static final Duration PING_LIMIT = Duration.ofSeconds(2);
     /** After an answer, how long another node may take to answer a ping. */
@@ -38,28 +36,36 @@ public class SystemConnection implements NodeClaims {
     private static final int PINGS_UNANSWERED = 3;
 
     private static final String AUDIT_EVENTS = "$SYS.ACCOUNT.*.JS.AUDIT";
+    private static final Predicate<byte[]> ANY = reply -> true;
 
+    /** @param eventQueue the queue group for events; null when this is the only region */
+    record Target(String region, List<String> urls, String eventQueue) {
+        boolean alone() {
+            return eventQueue == null;
+        }
+    }
+
+    private final Target target;
     private final SystemUser user;
     private final ServiceConfig config;
     private final NodeReplies replies;
+    /** The body of a question that only this region's nodes answer. */
+    private final byte[] ownNodes;
+
     private volatile Connection connection;
     private volatile Dispatcher events;
     private volatile Set<String> nodes = Set.of();
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    SystemConnection(SystemUser user, ServiceConfig config, ObjectMapper json) {
+    SystemConnection(Target target, SystemUser user, ServiceConfig config, ObjectMapper json) {
+        this.target = target;
         this.user = user;
         this.config = config;
         this.replies = new NodeReplies(json);
+        this.ownNodes = target.alone() ? new byte[0] : NodeReplies.clusterFilter(json, target.region());
     }
 
-    /**
-     * Starts connecting and goes on until the service stops.
-     *
-     * @param onConnected runs after each connect and reconnect, on a thread of its own
-     * @param onEvent gets every connect, disconnect and audit event of the nodes
-     */
-    public void start(Runnable onConnected, Consumer<Message> onEvent) {
+    void start(Runnable onConnected, Consumer<Message> onEvent) {
         Thread.ofVirtual().name("system-connection").start(() -> keepConnected(onConnected, onEvent));
     }
 
@@ -73,9 +79,7 @@ public class SystemConnection implements NodeClaims {
                 }
             } catch (IOException | RuntimeException e) {
                 if (!complained) {
-                    LOG.warnf(
-                            "no node reachable at %s, trying on: %s",
-                            config.broker().urls(), e.getMessage());
+                    LOG.warnf("no node reachable at %s, trying on: %s", target.urls(), e.getMessage());
                     complained = true;
                 }
             } catch (InterruptedException e) {
@@ -90,7 +94,7 @@ public class SystemConnection implements NodeClaims {
 
     private void connect(Runnable onConnected, Consumer<Message> onEvent) throws IOException, InterruptedException {
         Options options = Options.builder()
-                .servers(config.broker().urls().toArray(String[]::new))
+                .servers(target.urls().toArray(String[]::new))
                 .connectionName("penstock account-service")
                 .authHandler(new SystemLogin(user))
                 .pingInterval(KEEP_ALIVE)
@@ -107,13 +111,27 @@ public class SystemConnection implements NodeClaims {
                 .build();
         Connection fresh = Nats.connect(options);
         var dispatcher = fresh.createDispatcher(onEvent::accept);
-        dispatcher.subscribe("$SYS.ACCOUNT.*.CONNECT");
-        dispatcher.subscribe("$SYS.ACCOUNT.*.DISCONNECT");
-        dispatcher.subscribe(AUDIT_EVENTS);
+        subscribe(dispatcher, "$SYS.ACCOUNT.*.CONNECT");
+        subscribe(dispatcher, "$SYS.ACCOUNT.*.DISCONNECT");
+        subscribe(dispatcher, AUDIT_EVENTS);
         events = dispatcher;
         connection = fresh;
         LOG.infof("connected to node %s", fresh.getServerInfo().getServerName());
+        String cluster = fresh.getServerInfo().getCluster();
+        if (!target.alone() && !target.region().equals(cluster)) {
+            LOG.errorf(
+                    "region %s is configured with a node of the cluster %s; the names must be equal",
+                    target.region(), cluster);
+        }
         announce(fresh, onConnected);
+    }
+
+    private void subscribe(Dispatcher dispatcher, String subject) {
+        if (target.alone()) {
+            dispatcher.subscribe(subject);
+        } else {
+            dispatcher.subscribe(subject, target.eventQueue());
+        }
     }
 
     private void announce(Connection source, Runnable onConnected) {
@@ -133,7 +151,7 @@ public class SystemConnection implements NodeClaims {
     synchronized void renewAuditSubscription() {
         Dispatcher current = events;
         current.unsubscribe(AUDIT_EVENTS);
-        current.subscribe(AUDIT_EVENTS);
+        subscribe(current, AUDIT_EVENTS);
     }
 
     /** Asks again which nodes there are. */
@@ -141,7 +159,7 @@ public class SystemConnection implements NodeClaims {
         Set<String> found = new HashSet<>();
         Connection open = open();
         found.add(open.getServerInfo().getServerId());
-        for (byte[] body : gather(open, "$SYS.REQ.SERVER.PING.IDZ", new byte[0], Integer.MAX_VALUE, PING_LIMIT)) {
+        for (byte[] body : gather(open, "$SYS.REQ.SERVER.PING.IDZ", ownNodes, ANY, Integer.MAX_VALUE, PING_LIMIT)) {
             String id = replies.nodeId(body);
             if (id != null) {
                 found.add(id);
@@ -152,10 +170,15 @@ public class SystemConnection implements NodeClaims {
 
     /** The figures of the nodes that answer, sorted by name. */
     public List<NodeCapacity> capacities() {
-        return gather(open(), "$SYS.REQ.SERVER.PING.STATSZ", new byte[0], Integer.MAX_VALUE, PING_LIMIT).stream()
+        return gather(open(), "$SYS.REQ.SERVER.PING.STATSZ", ownNodes, ANY, Integer.MAX_VALUE, PING_LIMIT).stream()
                 .flatMap(body -> replies.capacity(body).stream())
                 .sorted(Comparator.comparing(NodeCapacity::name))
                 .toList();
+    }
+
+    @Override
+    public String region() {
+        return target.region();
     }
 
     @Override
@@ -183,7 +206,10 @@ public class SystemConnection implements NodeClaims {
         Set<String> expected = nodes;
         byte[] body = jwt.getBytes(StandardCharsets.US_ASCII);
         Duration limit = config.sync().pushTimeout();
-        Outcome outcome = replies.outcome(expected, gather(open(), subject, body, Math.max(1, expected.size()), limit));
+        // A change also reaches other regions through the gateways. Their own connections wait for their answers.
+        Predicate<byte[]> own = target.alone() ? ANY : reply -> replies.isFromCluster(reply, target.region());
+        Outcome outcome =
+                replies.outcome(expected, gather(open(), subject, body, own, Math.max(1, expected.size()), limit));
         if (!outcome.complete()) {
             // A node that was silent may have left: the next attempt asks those that are there then.
             refreshNodes();
@@ -195,13 +221,14 @@ public class SystemConnection implements NodeClaims {
     public List<String> lookup(String accountPublicKey) {
         String subject = "$SYS.REQ.ACCOUNT." + accountPublicKey + ".CLAIMS.LOOKUP";
         int expected = Math.max(1, nodes.size());
-        return gather(open(), subject, new byte[0], expected, config.sync().pushTimeout()).stream()
+        return gather(open(), subject, ownNodes, ANY, expected, config.sync().pushTimeout()).stream()
                 .map(body -> new String(body, StandardCharsets.US_ASCII))
                 .toList();
     }
 
     /** All answers to a request, until enough have come or time is up; a ping without a number ends when it is quiet. */
-    private static List<byte[]> gather(Connection open, String subject, byte[] body, int expected, Duration limit) {
+    private static List<byte[]> gather(
+            Connection open, String subject, byte[] body, Predicate<byte[]> counts, int expected, Duration limit) {
         List<byte[]> bodies = new ArrayList<>();
         long deadline = System.nanoTime() + limit.toNanos();
         String inbox = open.createInbox();
@@ -217,7 +244,9 @@ public class SystemConnection implements NodeClaims {
                 if (message == null || nobody) {
                     break;
                 }
-                bodies.add(message.getData());
+                if (counts.test(message.getData())) {
+                    bodies.add(message.getData());
+                }
             }
             return bodies;
         } catch (InterruptedException e) {
@@ -247,7 +276,6 @@ public class SystemConnection implements NodeClaims {
         }
     }
 
-    @PreDestroy
     void close() throws InterruptedException {
         closed.countDown();
         Connection current = connection;

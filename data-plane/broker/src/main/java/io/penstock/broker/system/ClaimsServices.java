@@ -132,7 +132,12 @@ final class ClaimsServices {
         replies.raw(question, Json.bytes(reply));
     }
 
+    /** A body may hold the usual server filter, by which account-service asks the nodes of one region. */
     private void lookup(Question question) throws SystemRequestException {
+        ObjectNode filter = Json.parse(question.body());
+        if (filter != null && !ServerFilter.accepts(filter, broker)) {
+            return;
+        }
         try {
             Optional<String> jwt = resolver.fetch(question.token(3));
             if (jwt.isPresent()) {

@@ -1,0 +1,53 @@
+package io.penstock.accountservice.sync;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.nats.client.Message;
+import io.penstock.accountservice.config.RegionSettings;
+import io.penstock.accountservice.config.ServiceConfig;
+import io.penstock.accountservice.operator.SystemUser;
+import jakarta.annotation.PreDestroy;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Consumer;
+
+/** One connection to the system account for each region, so that no region depends on another or on the gateways. */
+@ApplicationScoped
+public class SystemConnections {
+    private final List<SystemConnection> regions;
+
+    SystemConnections(SystemUser user, ServiceConfig config, RegionSettings settings, ObjectMapper json) {
+        // Events cross the gateways. With one queue group for its connections, this process gets each event once.
+        String queue = settings.several() ? "account-service-" + UUID.randomUUID() : null;
+        regions = settings.brokerUrls().entrySet().stream()
+                .map(region -> new SystemConnection(
+                        new SystemConnection.Target(region.getKey(), region.getValue(), queue), user, config, json))
+                .toList();
+    }
+
+    /**
+     * Starts connecting and goes on until the service stops.
+     *
+     * @param onConnected runs after each connect and reconnect of a region, on a thread of its own
+     * @param onEvent gets every connect, disconnect and audit event of the nodes, on one thread for each region
+     */
+    public void start(Consumer<SystemConnection> onConnected, Consumer<Message> onEvent) {
+        regions.forEach(region -> region.start(() -> onConnected.accept(region), onEvent));
+    }
+
+    /** The default region is first. */
+    public List<SystemConnection> all() {
+        return regions;
+    }
+
+    public List<SystemConnection> connected() {
+        return regions.stream().filter(SystemConnection::isConnected).toList();
+    }
+
+    @PreDestroy
+    void close() throws InterruptedException {
+        for (SystemConnection region : regions) {
+            region.close();
+        }
+    }
+}
