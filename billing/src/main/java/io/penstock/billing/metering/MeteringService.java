@@ -11,8 +11,10 @@ import java.net.URI;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import java.util.Objects;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
@@ -20,10 +22,10 @@ import org.eclipse.microprofile.health.HealthCheckResponseBuilder;
 import org.eclipse.microprofile.health.Readiness;
 import org.jboss.logging.Logger;
 
-/** Runs the consumer of usage reports and shows its lag in the readiness check. */
+/** Runs a consumer of usage reports for each region and shows their lag in the readiness check. */
 @Singleton
 @Readiness
-class MeteringService implements UsageConsumer.Sink, HealthCheck {
+class MeteringService implements HealthCheck {
     private static final Logger LOG = Logger.getLogger(MeteringService.class);
     private static final String SECRET_KEY = "penstock.account-service.secret";
 
@@ -33,8 +35,7 @@ class MeteringService implements UsageConsumer.Sink, HealthCheck {
     private final IntakeProgress progress;
     private final BillingClock clock;
 
-    private volatile UsageConsumer consumer;
-    private volatile Instant drainedAt;
+    private volatile List<Reader> readers = List.of();
 
     MeteringService(
             Config config, Transactions transactions, Intake intake, IntakeProgress progress, BillingClock clock) {
@@ -46,36 +47,47 @@ class MeteringService implements UsageConsumer.Sink, HealthCheck {
     }
 
     void start(@Observes StartupEvent event) {
-        Optional<List<String>> urls = config.getOptionalValues("penstock.broker.urls", String.class);
-        if (urls.isEmpty()) {
+        List<UsageRegion> regions = UsageRegion.configured(config);
+        if (regions.isEmpty()) {
             LOG.warn("penstock.broker.urls is not set: no usage is read");
             return;
         }
         Credential.Source credentials = new AccountServiceCredentials(
                 config.getValue("penstock.account-service.url", URI.class),
                 StatementSecret.parse(SECRET_KEY, config.getValue(SECRET_KEY, String.class)));
-        consumer = new UsageConsumer(urls.get(), credentials, this, Clock.systemUTC());
-        consumer.start();
+        readers =
+                regions.stream().map(region -> new Reader(region, credentials)).toList();
+        readers.forEach(reader -> reader.consumer.start());
     }
 
     void stop(@Observes ShutdownEvent event) {
-        if (consumer != null) {
-            consumer.close();
+        readers.forEach(reader -> reader.consumer.close());
+    }
+
+    /** Reads one region's stream. */
+    private final class Reader implements UsageConsumer.Sink {
+        private final UsageRegion region;
+        private final UsageConsumer consumer;
+        private volatile Instant drainedAt;
+
+        Reader(UsageRegion region, Credential.Source credentials) {
+            this.region = region;
+            this.consumer = new UsageConsumer(region.urls(), credentials, this, Clock.systemUTC());
         }
-    }
 
-    @Override
-    public void accept(List<byte[]> reports) {
-        intake.ingest(reports, Instant.now());
-    }
+        @Override
+        public void accept(List<byte[]> reports) {
+            intake.ingest(reports, Instant.now());
+        }
 
-    @Override
-    public void drainedUpTo(Instant realTime) {
-        transactions.worker(() -> {
-            progress.advance(clock.at(realTime));
-            return null;
-        });
-        drainedAt = realTime;
+        @Override
+        public void drainedUpTo(Instant realTime) {
+            transactions.worker(() -> {
+                progress.advance(region, clock.at(realTime));
+                return null;
+            });
+            drainedAt = realTime;
+        }
     }
 
     /** Always up: invoices, payments and entitlements must be served while the broker is away. */
@@ -83,20 +95,34 @@ class MeteringService implements UsageConsumer.Sink, HealthCheck {
     public HealthCheckResponse call() {
         HealthCheckResponseBuilder answer =
                 HealthCheckResponse.named("metering").up();
-        if (consumer == null) {
+        List<Reader> all = readers;
+        if (all.isEmpty()) {
             return answer.withData("reading", false)
                     .withData("problem", "penstock.broker.urls is not set")
                     .build();
         }
-        UsageConsumer.Status status = consumer.status();
-        answer.withData("reading", status.problem() == null).withData("pending_reports", status.pendingReports());
-        if (status.problem() != null) {
-            answer.withData("problem", status.problem());
+        List<String> problems = new ArrayList<>();
+        long pending = 0;
+        for (Reader reader : all) {
+            UsageConsumer.Status status = reader.consumer.status();
+            pending += status.pendingReports();
+            if (status.problem() != null) {
+                problems.add(
+                        all.size() == 1
+                                ? status.problem()
+                                : "region " + reader.region.name() + ": " + status.problem());
+            }
         }
-        if (drainedAt != null) {
-            answer.withData(
-                    "lag_seconds", Duration.between(drainedAt, Instant.now()).toSeconds());
+        answer.withData("reading", problems.isEmpty()).withData("pending_reports", pending);
+        if (!problems.isEmpty()) {
+            answer.withData("problem", String.join("; ", problems));
         }
+        all.stream()
+                .map(reader -> reader.drainedAt)
+                .filter(Objects::nonNull)
+                .min(Comparator.naturalOrder())
+                .ifPresent(oldest -> answer.withData(
+                        "lag_seconds", Duration.between(oldest, Instant.now()).toSeconds()));
         return answer.build();
     }
 }
