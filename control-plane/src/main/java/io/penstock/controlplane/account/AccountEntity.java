@@ -3,10 +3,12 @@ package io.penstock.controlplane.account;
 import io.penstock.claims.RateLimits;
 import io.penstock.controlplane.tenancy.TenantEntity;
 import jakarta.persistence.Column;
+import jakarta.persistence.Convert;
 import jakarta.persistence.Entity;
 import jakarta.persistence.Table;
 import jakarta.persistence.Version;
 import java.time.Instant;
+import java.util.List;
 import org.hibernate.annotations.DynamicUpdate;
 
 /**
@@ -37,6 +39,15 @@ public class AccountEntity extends TenantEntity {
     /** The plan's rates, lowered by spent budgets. They are copied here because account-service takes only one content for each generation. */
     @Column(name = "plan_rate_limits")
     public RateLimits planRateLimits = RateLimits.NONE;
+
+    /** Null for the default region. */
+    @Column(name = "home_region")
+    public String homeRegion;
+
+    /** The regions that it is opened to besides its home. */
+    @Column(name = "other_regions")
+    @Convert(converter = NamesColumn.class)
+    public List<String> otherRegions = List.of();
 
     @Column(name = "deletion_protection")
     public boolean deletionProtection;
