@@ -17,6 +17,13 @@ const limits = createRoute({
   component: lazyRouteComponent(() => import('./pages/billing/LimitsPage'), 'LimitsPage'),
 });
 
+const projects = createRoute({
+  getParentRoute: () => org,
+  path: '/projects',
+  staticData: { crumb: { text: 'Projects' } },
+  component: lazyRouteComponent(() => import('./pages/projects/ProjectsPage'), 'ProjectsPage'),
+});
+
 const billing = createRoute({
   getParentRoute: () => org,
   path: '/billing',
@@ -86,6 +93,7 @@ const orgHome = createRoute({
 });
 
 export const orgRoutes = org.addChildren([
+  projects,
   orgHome,
   limits,
   billing.addChildren([month, usage, plan, budgets, invoices.addChildren([invoiceList, invoice]), details]),

@@ -148,7 +148,10 @@ var Kinds = []Case{
 	{Name: "signing_key_group", First: `resource "penstock_signing_key_group" "x" {
   account = penstock_account.a.id
   name = "other"
-  scope = { publish = { allow = ["orders.>"] }, subscribe = { allow = ["_INBOX.>"] } }
+  scope = {
+    publish = { allow = ["orders.>"] }, subscribe = { allow = ["_INBOX.>"] }
+    presets = [{ kind = "consume", stream = "ORDERS", consumer = "billing" }, { kind = "respond", subjects = ["prices.get"] }]
+  }
 }`, Second: `resource "penstock_signing_key_group" "x" {
   account = penstock_account.a.id
   name = "other"

@@ -35,6 +35,13 @@ var SigningKeyGroup = &engine.Kind{
 
 func scope() kind.Attr {
 	return kind.Attr{Name: "scope", Field: "template", Type: kind.Object, Mode: kind.Follow, Unset: kind.ByMember, Doc: "What users of the group may do", Attrs: []kind.Attr{
+		{Name: "presets", Type: kind.Objects, Mode: kind.Follow, Restricts: true, Doc: "What they may do, without JetStream's subjects. With a preset, only its subjects and those of the `allow` lists are allowed", Attrs: []kind.Attr{
+			{Name: "kind", Type: kind.String, Mode: kind.Required, OneOf: []string{"publish", "subscribe", "respond", "consume", "read_kv", "write_kv", "read_objects", "write_objects"}, Doc: "What it allows; writing includes reading"},
+			{Name: "subjects", Type: kind.List, Mode: kind.Optional, Doc: "For `publish`, `subscribe` and `respond`"},
+			{Name: "stream", Type: kind.String, Mode: kind.Optional, Check: check.StreamName, Doc: "For `consume`"},
+			{Name: "consumer", Type: kind.String, Mode: kind.Optional, Doc: "For `consume`; without it, users may also create and delete consumers of the stream"},
+			{Name: "bucket", Type: kind.String, Mode: kind.Optional, Doc: "For the KV and object kinds"},
+		}},
 		allowDeny("publish", "Subjects to publish to"),
 		allowDeny("subscribe", "Subjects to subscribe to"),
 		responses(),

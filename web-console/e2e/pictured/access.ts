@@ -1,3 +1,4 @@
+import { IDS } from '../../testing/ids';
 import { A, opens, type Shot, whileReading } from './shot';
 
 /** Users, keys, sharing, people and settings. */
@@ -8,6 +9,8 @@ export const ACCESS: readonly Shot[] = [
   } },
   { name: 'credentials-empty', path: `${A}/credentials`, state: 'fresh' },
   { name: 'credentials-groups', path: `${A}/credentials?tab=groups` },
+  { name: 'group-create', path: `${A}/credentials?tab=groups`, act: opens('Create group') },
+  { name: 'projects', path: `/orgs/${IDS.org}/projects` },
   { name: 'credentials-issuances', path: `${A}/credentials?tab=issuances` },
   { name: 'credential-create', path: `${A}/credentials?create=true`, act: async (page) => {
     await page.getByRole('textbox', { name: 'Name' }).fill('invoice-service');

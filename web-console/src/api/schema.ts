@@ -1283,6 +1283,23 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/accounts/{account}/signing-key-groups/actions/check": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** The subjects that a template allows, with its presets compiled */
+        post: operations["checkScopeTemplate"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/accounts/{account}/kv": {
         parameters: {
             query?: never;
@@ -5191,6 +5208,8 @@ export interface components {
             /** @description Empty: from anywhere. */
             source_cidrs?: string[];
             bearer?: boolean;
+            /** @description What users may do, without JetStream's subjects. With a preset, only its subjects and those of the allow lists are allowed. A patch that leaves `presets` out keeps them; an empty list removes them. */
+            presets?: components["schemas"]["Preset"][];
         };
         SigningKeyGroup: {
             /** @example skg_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
@@ -5255,6 +5274,21 @@ export interface components {
              * @example 72h
              */
             overlap?: string;
+        };
+        Preset: {
+            /**
+             * @description `publish` includes requests and stream acknowledgements. `respond` subscribes and answers each request once. Writing includes reading.
+             * @enum {string}
+             */
+            kind: "publish" | "subscribe" | "respond" | "consume" | "read_kv" | "write_kv" | "read_objects" | "write_objects";
+            /** @description For `publish`, `subscribe` and `respond`. */
+            subjects?: string[] | null;
+            /** @description For `consume`. */
+            stream?: string | null;
+            /** @description For `consume`. Without it, users may also create and delete consumers of the stream. */
+            consumer?: string | null;
+            /** @description For the KV and object kinds. */
+            bucket?: string | null;
         };
         KvBucket: {
             /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
@@ -10365,6 +10399,36 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["SigningKeyGroup"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    checkScopeTemplate: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ScopeTemplate"];
+            };
+        };
+        responses: {
+            /** @description The subjects. Nothing is stored. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PermissionSet"];
                 };
             };
             default: components["responses"]["Problem"];

@@ -86,6 +86,9 @@ export function AccountSwitcher() {
           ))}
           {groups.length === 0 ? <p className="menu-label small ink2">No account matches {query}.</p> : null}
         </div>
+        <Link to="/orgs/$org/projects" params={{ org: here.org.id }} className="menu-item" onClick={() => setOpened(false)}>
+          Create a project or account
+        </Link>
         <Link to="/new-organisation" className="menu-item">
           Start an organisation
         </Link>

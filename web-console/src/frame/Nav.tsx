@@ -1,6 +1,7 @@
 import {
   IconBox,
   IconCloudDataConnection,
+  IconFolders,
   IconGauge,
   IconHistory,
   IconId,
@@ -58,6 +59,12 @@ export function OrgNav({ org, onGo }: { org: string; onGo?: () => void }) {
     <div>
       <h2>Organisation</h2>
       <ul>
+        <li>
+          <Link className="nav-link" to="/orgs/$org/projects" params={{ org }} onClick={onGo}>
+            <IconFolders size={16} stroke={1.6} aria-hidden="true" />
+            Projects
+          </Link>
+        </li>
         <li>
           <Link className="nav-link" to="/orgs/$org/limits" params={{ org }} onClick={onGo}>
             <IconGauge size={16} stroke={1.6} aria-hidden="true" />

@@ -2,10 +2,11 @@ import type { Account, SigningKeyGroup } from '../api/types';
 
 type Template = SigningKeyGroup['template'];
 
-/** The account's default permissions hold for a group whose template names no subject and no responses. */
-export function followsDefaults({ publish, subscribe, responses }: Template): boolean {
+/** The account's default permissions hold for a group whose template has no preset, no subject and no responses. */
+export function followsDefaults({ publish, subscribe, responses, presets }: Template): boolean {
   return (
-    !responses && [publish?.allow, publish?.deny, subscribe?.allow, subscribe?.deny].every((list) => !list?.length)
+    !responses &&
+    [presets, publish?.allow, publish?.deny, subscribe?.allow, subscribe?.deny].every((list) => !list?.length)
   );
 }
 

@@ -49,6 +49,7 @@ export const SIGNING_KEY_GROUP: readonly Attribute[] = [
   object(
     'scope',
     [
+      objects('presets', [needed('kind'), list('subjects'), text('stream'), text('consumer'), text('bucket')]),
       permission('publish'),
       permission('subscribe'),
       responses,

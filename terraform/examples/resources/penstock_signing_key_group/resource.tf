@@ -2,7 +2,10 @@ resource "penstock_signing_key_group" "services" {
   account = penstock_account.orders.id
   name    = "services"
   scope = {
-    publish   = { allow = ["orders.>", "$JS.API.>", "$JS.ACK.>"] }
-    subscribe = { allow = ["orders.>", "_INBOX.>"] }
+    presets = [
+      { kind = "publish", subjects = ["orders.>"] },
+      { kind = "consume", stream = "ORDERS", consumer = "billing" },
+    ]
+    publish = { deny = ["orders.internal.>"] }
   }
 }

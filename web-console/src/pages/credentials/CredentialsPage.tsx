@@ -6,73 +6,23 @@ import { asApiError } from '../../api/error';
 import { useAccountIssuances, useGroups, useRefresh, useUsers } from '../../api/queries';
 import { useRevocations } from '../../api/resources';
 import { useDenied } from '../../frame/permissions';
-import type { SigningKeyGroup, User } from '../../api/types';
+import type { User } from '../../api/types';
 import { plural } from '../../lib/format';
 import { Button } from '../../ui/Button';
 import { TabList } from '../../ui/Code';
 import { DangerDialog } from '../../ui/DangerDialog';
 import { ErrorPanel } from '../../ui/ErrorPanel';
 import { PageHead } from '../../ui/Page';
-import { CopyTerraform } from '../../ui/Terraform';
-import { ShortKey } from '../../ui/ShortKey';
-import { StateMark } from '../../ui/StateMark';
 import { Empty, Loading, Reconnecting } from '../../ui/states';
 import { noteDone } from '../../ui/done-notes';
 import { CreateDialog, type Issued } from './CreateDialog';
+import { GroupsTab } from './GroupsTab';
 import { ReadyDialog } from './ReadyDialog';
 import { RevocationsTab } from './RevocationsTab';
 import { IssuanceTable, UsersTable } from './UsersTable';
-import { SubjectRights } from './SubjectRights';
 
 const TABS = { Users: undefined, 'Signing-key groups': 'groups', Issuances: 'issuances', Revocations: 'revocations' } as const;
 type TabName = keyof typeof TABS;
-
-function GroupsTab({ groups }: { groups: readonly SigningKeyGroup[] }) {
-  return (
-    <table>
-      <caption className="vh">Signing-key groups</caption>
-      <thead>
-        <tr>
-          <th>Group</th>
-          <th>May publish</th>
-          <th className="from-desk">May subscribe</th>
-          <th className="num from-desk">Users</th>
-          <th className="from-desk from-1060">Signing key</th>
-          <th>Broker</th>
-          <th>
-            <span className="vh">Terraform</span>
-          </th>
-        </tr>
-      </thead>
-      <tbody>
-        {groups.map((group) => (
-          <tr key={group.id}>
-            <td>
-              <div className="two-lines">
-                <span className="resource">{group.name}</span>
-                {group.description ? <span className="tiny ink3">{group.description}</span> : null}
-              </div>
-            </td>
-            <td><SubjectRights group={group} side="publish" /></td>
-            <td className="from-desk"><SubjectRights group={group} side="subscribe" /></td>
-            <td className="num from-desk">{group.user_count}</td>
-            <td className="ink2 from-desk from-1060">{group.public_key ? <ShortKey text={group.public_key} what={`signing key of ${group.name}`} /> : '–'}</td>
-            <td>
-              <StateMark state={group.sync.state === 'synced' ? 'steady' : group.sync.state === 'failed' ? 'fault' : 'work'}>
-                {group.sync.state === 'synced' ? 'in sync' : group.sync.state === 'failed' ? 'not in sync' : 'syncing'}
-              </StateMark>
-            </td>
-            <td className="num">
-              <span className="line row-actions">
-                <CopyTerraform kind="signing_key_group" object={group} what={`signing-key group ${group.name}`} size="compact" />
-              </span>
-            </td>
-          </tr>
-        ))}
-      </tbody>
-    </table>
-  );
-}
 
 export function CredentialsPage() {
   const { account } = useParams({ from: '/accounts/$account/credentials' });
@@ -150,15 +100,7 @@ export function CredentialsPage() {
             <UsersTable users={list} onIssue={setForUser} onRevoke={setRevoking} />
           )
         ) : null}
-        {tab === 'Signing-key groups' ? (
-          groups.isPending ? (
-            <Loading what="signing-key groups" columns={['Group', 'May publish', 'Users']} rows={2} />
-          ) : groups.data ? (
-            <GroupsTab groups={groups.data} />
-          ) : (
-            <ErrorPanel what="Signing-key groups could not be read" error={asApiError(groups.error)} onRetry={() => void groups.refetch()} />
-          )
-        ) : null}
+        {tab === 'Signing-key groups' ? <GroupsTab account={account} /> : null}
         {tab === 'Revocations' ? <RevocationsTab account={account} query={revocations} issuances={issuances.data ?? []} blocked={no} /> : null}
         {tab === 'Issuances' ? (
           issuances.isPending ? (

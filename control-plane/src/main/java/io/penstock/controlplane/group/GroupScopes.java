@@ -12,9 +12,6 @@ import java.util.List;
 /** Turns a group's template into the one account-service signs: `$SYS` closed, durations in seconds, every field there. */
 @Singleton
 public class GroupScopes {
-    /** What a client may ask the system account through its own account: about itself. */
-    private static final String OWN_INFO = "$SYS.REQ.USER.INFO";
-
     @Inject
     ObjectMapper json;
 
@@ -31,7 +28,7 @@ public class GroupScopes {
     }
 
     public ObjectNode forBroker(ScopeTemplate given) {
-        ScopeTemplate template = given.withDefaults();
+        ScopeTemplate template = given.compiled();
         ObjectNode out = json.createObjectNode();
         out.set("publish", permission(template.publish(), true));
         out.set("subscribe", permission(template.subscribe(), false));
@@ -73,8 +70,8 @@ public class GroupScopes {
                     "$SYS.DEBUG.>")) {
                 deny.add(closed);
             }
-            if (!allow.isEmpty()) {
-                allow.add(OWN_INFO);
+            if (!allow.isEmpty() && !given.allow().contains(ScopeTemplate.OWN_INFO)) {
+                allow.add(ScopeTemplate.OWN_INFO);
             }
         } else {
             deny.add("$SYS.>");

@@ -1,6 +1,8 @@
 package io.penstock.controlplane.group;
 
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 
 /** What users of a signing-key group may do. Null fields take the open default of {@link #everything}. */
 public record ScopeTemplate(
@@ -12,7 +14,12 @@ public record ScopeTemplate(
         Long dataBytes,
         List<String> connectionTypes,
         List<String> sourceCidrs,
-        Boolean bearer) {
+        Boolean bearer,
+        List<Preset> presets) {
+    /** What a client may ask the system account through its own account: about itself. */
+    static final String OWN_INFO = "$SYS.REQ.USER.INFO";
+
+    private static final ResponsePermission ONE_RESPONSE = new ResponsePermission(1, "2m");
 
     /** Subjects; an empty allow list allows everything that is not denied. */
     public record SubjectPermission(List<String> allow, List<String> deny) {
@@ -27,7 +34,7 @@ public record ScopeTemplate(
 
     /** Everything in the account. */
     public static ScopeTemplate everything() {
-        return new ScopeTemplate(null, null, null, null, null, null, null, null, null).withDefaults();
+        return new ScopeTemplate(null, null, null, null, null, null, null, null, null, null).withDefaults();
     }
 
     public ScopeTemplate withDefaults() {
@@ -41,14 +48,45 @@ public record ScopeTemplate(
                 dataBytes == null ? -1 : dataBytes,
                 connectionTypes == null ? List.of() : List.copyOf(connectionTypes),
                 sourceCidrs == null ? List.of() : List.copyOf(sourceCidrs),
-                bearer != null && bearer);
+                bearer != null && bearer,
+                presets == null ? List.of() : List.copyOf(presets));
     }
 
-    /** Whether this template names any subject or allows responses. */
+    /** Keeps the earlier presets if this template leaves them out, so that a client that does not know them opens nothing. */
+    public ScopeTemplate orPresetsOf(ScopeTemplate earlier) {
+        return presets == null ? with(new PermissionSet(publish, subscribe, responses), earlier.presets()) : this;
+    }
+
+    /** The same rights without presets: their subjects are added to the allow lists, which then are never empty. */
+    public ScopeTemplate compiled() {
+        ScopeTemplate own = withDefaults();
+        if (own.presets().isEmpty()) {
+            return own;
+        }
+        Set<String> publishing = new LinkedHashSet<>(own.publish().allow());
+        Set<String> subscribing = new LinkedHashSet<>(own.subscribe().allow());
+        for (Preset preset : own.presets()) {
+            publishing.addAll(PresetSubjects.publish(preset));
+            subscribing.addAll(PresetSubjects.subscribe(preset));
+        }
+        publishing.add(OWN_INFO);
+        boolean responds = own.presets().stream().anyMatch(preset -> preset.kind() == Preset.Kind.RESPOND);
+        return own.with(
+                new PermissionSet(
+                        new SubjectPermission(
+                                List.copyOf(publishing), own.publish().deny()),
+                        new SubjectPermission(
+                                List.copyOf(subscribing), own.subscribe().deny()),
+                        responses == null && responds ? ONE_RESPONSE : responses),
+                List.of());
+    }
+
+    /** Whether this template has a preset, names any subject or allows responses. */
     public boolean hasPermissions() {
         ScopeTemplate own = withDefaults();
         ScopeTemplate open = everything();
         return own.responses() != null
+                || !own.presets().isEmpty()
                 || !own.publish().equals(open.publish())
                 || !own.subscribe().equals(open.subscribe());
     }
@@ -61,15 +99,20 @@ public record ScopeTemplate(
         if (defaults == null || hasPermissions()) {
             return this;
         }
+        return with(defaults, presets);
+    }
+
+    private ScopeTemplate with(PermissionSet permissions, List<Preset> newPresets) {
         return new ScopeTemplate(
-                defaults.publish(),
-                defaults.subscribe(),
-                defaults.responses(),
+                permissions.publish(),
+                permissions.subscribe(),
+                permissions.responses(),
                 subscriptions,
                 payloadBytes,
                 dataBytes,
                 connectionTypes,
                 sourceCidrs,
-                bearer);
+                bearer,
+                newPresets);
     }
 }

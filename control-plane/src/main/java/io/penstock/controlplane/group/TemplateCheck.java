@@ -47,6 +47,19 @@ public class TemplateCheck {
                 template.sourceCidrs(),
                 cidr -> CIDR.matcher(cidr).matches(),
                 wrong);
+        if (template.presets() != null) {
+            wrong.addAll(PresetCheck.faults(at + ".presets", template.presets()));
+        }
+        if (wrong.isEmpty()) {
+            ScopeTemplate compiled = template.compiled();
+            if (Math.max(
+                            compiled.publish().allow().size(),
+                            compiled.subscribe().allow().size())
+                    > MOST) {
+                wrong.add(body(
+                        at + ".presets", "size", "with the allow lists they make more than " + MOST + " subjects"));
+            }
+        }
         if (!wrong.isEmpty()) {
             throw ProblemException.invalid(ErrorCode.VALIDATION_FAILED, wrong);
         }
