@@ -17,12 +17,12 @@ test('a new user signs up, gets a credential once, is seen connecting and keeps 
 
   await expect(page.getByRole('heading', { name: 'Get started' })).toBeVisible();
   expect(new URL(page.url()).pathname).toBe(`${A}/get-started`);
-  await page.getByRole('link', { name: 'Create credential' }).click();
-  const create = page.getByRole('dialog');
-  await create.getByLabel('Name').fill('first-app');
-  await create.getByRole('button', { name: 'Create credential' }).click();
+  await page.getByRole('button', { name: 'Create credential' }).click();
 
   const ready = page.getByRole('dialog', { name: /is ready/ });
+  await expect(ready).toBeVisible();
+  await page.keyboard.press('Escape');
+  await expect(ready.getByText('closing throws the seed away')).toBeVisible();
   const download = page.waitForEvent('download');
   await ready.getByRole('button', { name: 'Download' }).click();
   const file = await download;
@@ -33,15 +33,11 @@ test('a new user signs up, gets a credential once, is seen connecting and keeps 
   expect(seed).toMatch(/^SUA/);
   expect(await storedText(page)).not.toContain(seed);
 
-  await page.keyboard.press('Escape');
-  await expect(ready).toBeVisible();
-  await ready.getByLabel('I have stored it').check();
   await ready.getByRole('button', { name: 'Done' }).click();
   await expect(ready).toBeHidden();
   expect(await page.content()).not.toContain(seed);
   expect(await storedText(page)).not.toContain(seed);
 
-  await page.getByRole('link', { name: /Get started/ }).click();
   await expect(page.getByText('Waiting for your client’s first connection')).toBeVisible();
   state.connected = { at: new Date().toISOString(), lang: 'go', version: '1.55.0', ip: '203.0.113.7', user: 'first-app' };
   await expect(page.getByText(/first-app connected from 203.0.113.7/)).toBeVisible();

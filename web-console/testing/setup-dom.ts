@@ -1,7 +1,11 @@
+import { notifications } from '@mantine/notifications';
 import { cleanup } from '@testing-library/react';
 import { afterEach } from 'vitest';
 
-afterEach(() => cleanup());
+afterEach(() => {
+  cleanup();
+  notifications.clean();
+});
 
 // jsdom lays nothing out and knows no media queries; Mantine and the router ask for both.
 if (typeof window !== 'undefined') {

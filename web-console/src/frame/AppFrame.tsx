@@ -1,12 +1,12 @@
 import { Link, useMatches, useParams } from '@tanstack/react-router';
-import { useEffect, useState } from 'react';
+import { useEffect } from 'react';
 import { setPrefs } from '../lib/prefs';
 import { RemedyProvider } from '../ui/Remedy';
 import { AccountBanner } from './Banner';
 import { Entrance, NoEntry } from './Entrance';
 import { type Here, HereProvider, useHere } from './here';
 import { NavBody } from './Nav';
-import { Palette } from './Palette';
+import { openPalette, Palette } from './Palette';
 import { useAllowedIn } from './permissions';
 import { Shell } from './Shell';
 import { Shortcuts } from './Shortcuts';
@@ -35,7 +35,6 @@ function AccountPlace() {
 
 /** The frame with the navigation of one account. `orgWide` is for a page about its whole organisation. */
 export function AccountShell({ here, orgWide = false }: { here: Here; orgWide?: boolean }) {
-  const [palette, setPalette] = useState(false);
   const mayBill = useAllowedIn(here.org.id, 'billing:read');
   const account = here.account.id;
   useEffect(() => setPrefs({ account }), [account]);
@@ -48,10 +47,10 @@ export function AccountShell({ here, orgWide = false }: { here: Here; orgWide?: 
           nav={(onGo) => <NavBody onGo={onGo} />}
           place={orgWide ? <li>{here.org.name}</li> : <AccountPlace />}
           banner={<AccountBanner orgWide={orgWide} />}
-          onPalette={() => setPalette(true)}
+          onPalette={openPalette}
         />
-        <Palette opened={palette} onClose={() => setPalette(false)} />
-        <Shortcuts onPalette={() => setPalette(true)} />
+        <Palette />
+        <Shortcuts onPalette={openPalette} />
       </RemedyProvider>
     </HereProvider>
   );

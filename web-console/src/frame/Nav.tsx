@@ -1,36 +1,15 @@
-import {
-  IconBox,
-  IconCloudDataConnection,
-  IconFolders,
-  IconGauge,
-  IconHistory,
-  IconId,
-  IconKey,
-  IconLayoutDashboard,
-  IconMailExclamation,
-  IconPlugConnected,
-  IconReceipt,
-  IconRipple,
-  IconRobot,
-  IconServer2,
-  IconSettings,
-  IconShare,
-  IconStack2,
-  IconUsers,
-} from '@tabler/icons-react';
+import { IconCloudDataConnection, IconFolders, IconGauge, IconReceipt, IconRipple, type IconStack2 } from '@tabler/icons-react';
 import { Link } from '@tanstack/react-router';
 import { useAccount, useOnboarding } from '../api/queries';
 import { bytes, share } from '../lib/format';
 import { stepsDone, STEPS } from '../lib/onboarding';
 import { LevelTube } from '../ui/LevelTube';
 import { Brand } from '../ui/Page';
+import { ACCOUNT_PAGES, type AccountPage } from './account-pages';
 import { AccountSwitcher } from './AccountSwitcher';
 import { ownStreams, storageLimit } from '../lib/account-words';
 import { useHere } from './here';
 import { useAllowedIn } from './permissions';
-
-/** Pages of an account that need no more than the account. */
-export type AccountPage = `/accounts/$account${'' | '/get-started' | '/connect' | '/streams' | '/kv' | '/objects' | '/dead-letters' | '/credentials' | '/sharing' | '/members' | '/service-accounts' | '/cluster' | '/audit' | '/settings'}`;
 
 interface Item {
   to: AccountPage;
@@ -94,41 +73,19 @@ export function NavBody({ onGo }: { onGo?: () => void }) {
   const done = onboarding.data ? stepsDone(onboarding.data) : 0;
   const starting = onboarding.data && !onboarding.data.dismissed && done < STEPS.length;
 
+  const pagesOf = (group: string | null): Item[] =>
+    ACCOUNT_PAGES.filter((page) => page.group === group).map((page) => ({
+      ...page,
+      exact: page.to === '/accounts/$account',
+      count: usage && page.to === '/accounts/$account/streams' ? ownStreams(usage) : undefined,
+    }));
   const top: Item[] = [
     ...(starting
       ? [{ to: '/accounts/$account/get-started', text: 'Get started', icon: IconRipple, count: `${done}/${STEPS.length}` } as Item]
       : []),
-    { to: '/accounts/$account', text: 'Overview', icon: IconLayoutDashboard, exact: true },
-    { to: '/accounts/$account/connect', text: 'Connect', icon: IconPlugConnected },
+    ...pagesOf(null),
   ];
-  const groups: [string, Item[]][] = [
-    [
-      'Data',
-      [
-        { to: '/accounts/$account/streams', text: 'Streams', icon: IconStack2, count: usage ? ownStreams(usage) : undefined },
-        { to: '/accounts/$account/kv', text: 'KV buckets', icon: IconKey },
-        { to: '/accounts/$account/objects', text: 'Object buckets', icon: IconBox },
-        { to: '/accounts/$account/dead-letters', text: 'Dead letters', icon: IconMailExclamation },
-      ],
-    ],
-    [
-      'Access',
-      [
-        { to: '/accounts/$account/credentials', text: 'Users and keys', icon: IconId },
-        { to: '/accounts/$account/sharing', text: 'Sharing', icon: IconShare },
-        { to: '/accounts/$account/members', text: 'Members', icon: IconUsers },
-        { to: '/accounts/$account/service-accounts', text: 'Service accounts', icon: IconRobot },
-      ],
-    ],
-    [
-      'Operate',
-      [
-        { to: '/accounts/$account/cluster', text: 'Cluster', icon: IconServer2 },
-        { to: '/accounts/$account/audit', text: 'Audit log', icon: IconHistory },
-        { to: '/accounts/$account/settings', text: 'Settings', icon: IconSettings },
-      ],
-    ],
-  ];
+  const groups = ['Data', 'Access', 'Operate'].map((title) => [title, pagesOf(title)] as const);
   return (
     <div className="nav-body">
       <Link className="brand" to="/accounts/$account" params={{ account: id }} onClick={onGo}>

@@ -1,18 +1,19 @@
 import { useMantineColorScheme } from '@mantine/core';
+import { Spotlight, createSpotlight, useSpotlight } from '@mantine/spotlight';
 import { IconArrowRight, IconBolt, IconSearch, IconSwitchHorizontal } from '@tabler/icons-react';
 import { useQueryClient } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
-import { useId, useMemo, useState } from 'react';
+import { useEffect, useId, useMemo } from 'react';
 import { useStreams, useTree } from '../api/queries';
 import type { Consumer } from '../api/types';
 import { bytes } from '../lib/format';
 import { BILLING_PAGES } from './billing-pages';
 import { useHere } from './here';
-import type { AccountPage } from './Nav';
+import { ACCOUNT_PAGES, type AccountPage } from './account-pages';
 import { type Entry, search } from './palette-match';
 import { useAllowedInOrganization } from './permissions';
 import { signOut } from './session';
-import { Overlay } from '../ui/Overlay';
+import { useFocusBack, useInertPage } from '../ui/Dialog';
 
 const ICON = { 'Go to': IconArrowRight, Run: IconBolt, Accounts: IconSwitchHorizontal } as const;
 
@@ -36,7 +37,7 @@ function useEntries(): Entry[] {
       kind: 'page',
       run: () => void navigate({ to, params }),
     });
-    const orgEntries = [{ to: '/orgs/$org/limits', name: 'Limits' } as const, ...(mayBill ? BILLING_PAGES : [])].map(
+    const orgEntries = [{ to: '/orgs/$org/projects', name: 'Projects' } as const, { to: '/orgs/$org/limits', name: 'Limits' } as const, ...(mayBill ? BILLING_PAGES : [])].map(
       ({ to, name }): Entry => ({ id: to, group: 'Go to', text: name, kind: 'page', run: () => void navigate({ to, params: { org } }) }),
     );
     const streamEntries = (streams.data?.data ?? []).map(
@@ -81,19 +82,7 @@ function useEntries(): Entry[] {
         }),
       );
     return [
-      page('Overview', '/accounts/$account'),
-      page('Connect', '/accounts/$account/connect'),
-      page('Streams', '/accounts/$account/streams'),
-      page('Users and keys', '/accounts/$account/credentials'),
-      page('KV buckets', '/accounts/$account/kv'),
-      page('Object buckets', '/accounts/$account/objects'),
-      page('Dead letters', '/accounts/$account/dead-letters'),
-      page('Sharing', '/accounts/$account/sharing'),
-      page('Members', '/accounts/$account/members'),
-      page('Service accounts and tokens', '/accounts/$account/service-accounts'),
-      page('Cluster', '/accounts/$account/cluster'),
-      page('Audit log', '/accounts/$account/audit'),
-      page('Settings', '/accounts/$account/settings'),
+      ...ACCOUNT_PAGES.map(({ text, to }) => page(text === 'Service accounts' ? 'Service accounts and tokens' : text, to)),
       page('Get started', '/accounts/$account/get-started'),
       ...orgEntries,
       ...streamEntries,
@@ -115,95 +104,73 @@ function useEntries(): Entry[] {
   }, [account, org, mayBill, navigate, streams.data, tree.data, client, setColorScheme]);
 }
 
-function PaletteBody({ onClose }: { onClose: () => void }) {
+const [spotlightStore, spotlight] = createSpotlight();
+export const openPalette = spotlight.open;
+
+const GROUPS = ['Go to', 'Run', 'Accounts'] as const;
+
+/** Spotlight moves the selection; the roles and `aria-activedescendant` tell it to screen readers. */
+function PaletteBody() {
   const here = useHere();
   const id = useId();
   const entries = useEntries();
-  const [query, setQuery] = useState('');
-  const [at, setAt] = useState(0);
-  const hits = useMemo(() => search(entries, query, query ? 12 : 14), [entries, query]);
-  const chosen = Math.min(at, Math.max(0, hits.length - 1));
-
-  const open = (index: number) => {
-    const hit = hits[index];
-    if (!hit) return;
-    onClose();
-    hit.entry.run();
-  };
-
-  const onKeyDown = (event: React.KeyboardEvent) => {
-    if (event.key === 'ArrowDown' || event.key === 'ArrowUp') {
-      event.preventDefault();
-      const next = (chosen + (event.key === 'ArrowDown' ? 1 : -1) + hits.length) % Math.max(1, hits.length);
-      setAt(next);
-      document.getElementById(`${id}-${next}`)?.scrollIntoView({ block: 'nearest' });
-    } else if (event.key === 'Enter') {
-      event.preventDefault();
-      open(chosen);
-    }
-  };
+  const { query, selected } = useSpotlight(spotlightStore);
+  const hits = useMemo(() => {
+    const found = search(entries, query, query ? 12 : 14);
+    return GROUPS.flatMap((group) => found.filter((hit) => hit.entry.group === group));
+  }, [entries, query]);
+  // Enter opens the first result, also before any typing and when streams arrive after it.
+  const first = hits[0]?.entry.id;
+  useEffect(() => spotlightStore.updateState((state) => ({ ...state, selected: 0 })), [first]);
 
   return (
     <>
       <div className="palette-query">
         <IconSearch size={18} stroke={1.6} aria-hidden="true" />
-        <input
+        <Spotlight.Search
+          unstyled
           data-autofocus
-          autoFocus
           role="combobox"
           aria-expanded="true"
           aria-controls={`${id}-list`}
-          aria-activedescendant={hits.length ? `${id}-${chosen}` : undefined}
+          aria-activedescendant={hits[selected] ? `${id}-${selected}` : undefined}
           aria-label="Go to or run"
           placeholder="Go to a page, stream or account, or run"
           autoComplete="off"
           spellCheck={false}
-          value={query}
-          onChange={(event) => {
-            setQuery(event.target.value);
-            setAt(0);
-          }}
-          onKeyDown={onKeyDown}
         />
         <span className="small ink3 mono from-desk">{here.account.name}</span>
         <kbd>Esc</kbd>
       </div>
-      <div className="palette-results" role="listbox" id={`${id}-list`} aria-label="Results">
-        {(['Go to', 'Run', 'Accounts'] as const).map((group) => {
-          const members = hits.map((hit, index) => ({ hit, index })).filter(({ hit }) => hit.entry.group === group);
-          if (members.length === 0) return null;
-          const Icon = ICON[group];
-          return (
-            <div role="group" aria-label={group} key={group}>
-              <h3 aria-hidden="true">{group}</h3>
-              {members.map(({ hit, index }) => (
-                <div
-                  key={hit.entry.id}
-                  role="option"
-                  id={`${id}-${index}`}
-                  aria-selected={index === chosen}
-                  onMouseMove={() => setAt(index)}
-                  onClick={() => open(index)}
-                >
-                  <Icon size={16} stroke={1.6} aria-hidden="true" />
-                  <span className="cut">
-                    <span className={hit.entry.mono ? 'mono' : undefined}>
-                      {hit.pieces.map((piece, i) => (piece.hit ? <mark key={i}>{piece.text}</mark> : <span key={i}>{piece.text}</span>))}
-                    </span>{' '}
-                    {hit.entry.kind && hit.entry.kind !== 'page' && !hit.entry.kind.startsWith('theme') ? (
-                      <span className="ink3 small">{hit.entry.kind}</span>
-                    ) : null}
-                  </span>
-                  <span className="tiny ink3 line">
-                    {hit.entry.more}
-                    {index === chosen ? <kbd>Enter</kbd> : null}
-                  </span>
-                </div>
-              ))}
-            </div>
-          );
-        })}
-      </div>
+      <Spotlight.ActionsList className="palette-results">
+        <div role="listbox" id={`${id}-list`} aria-label="Results">
+          {GROUPS.filter((group) => hits.some((hit) => hit.entry.group === group)).map((group) => {
+            const Icon = ICON[group];
+            return (
+              <div role="group" aria-label={group} key={group}>
+                <h3 aria-hidden="true">{group}</h3>
+                {hits.map(({ entry, pieces }, index) =>
+                  entry.group === group ? (
+                    <Spotlight.Action key={entry.id} role="option" renderRoot={(props) => <button {...props} id={`${id}-${index}`} />} aria-selected={index === selected} data-selected={index === selected || undefined} onClick={entry.run}>
+                      <Icon size={16} stroke={1.6} aria-hidden="true" />
+                      <span className="cut">
+                        <span className={entry.mono ? 'mono' : undefined}>
+                          {pieces.map((piece, i) => (piece.hit ? <mark key={i}>{piece.text}</mark> : <span key={i}>{piece.text}</span>))}
+                        </span>{' '}
+                        {entry.kind && entry.kind !== 'page' && !entry.kind.startsWith('theme') ? <span className="ink3 small">{entry.kind}</span> : null}
+                      </span>
+                      <span className="tiny ink3 line">
+                        {entry.more}
+                        {index === selected ? <kbd>Enter</kbd> : null}
+                      </span>
+                    </Spotlight.Action>
+                  ) : null,
+                )}
+              </div>
+            );
+          })}
+        </div>
+      </Spotlight.ActionsList>
       {hits.length === 0 ? (
         <p className="ink2" style={{ padding: '14px 16px' }} role="status">
           Nothing in {here.account.name} matches {query}.
@@ -224,10 +191,23 @@ function PaletteBody({ onClose }: { onClose: () => void }) {
   );
 }
 
-export function Palette({ opened, onClose }: { opened: boolean; onClose: () => void }) {
+export function Palette() {
+  const { opened } = useSpotlight(spotlightStore);
+  useInertPage(opened);
+  useFocusBack(opened);
   return (
-    <Overlay opened={opened} onClose={onClose} label="Command palette" classNames={{ inner: 'dialog-inner', content: 'dialog palette' }}>
-      <PaletteBody onClose={onClose} />
-    </Overlay>
+    <Spotlight.Root
+      unstyled
+      store={spotlightStore}
+      shortcut={null}
+      lockScroll={false}
+      returnFocus
+      transitionProps={{ duration: 150, transition: 'fade' }}
+      overlayProps={{}}
+      attributes={{ content: { 'aria-label': 'Command palette' } }}
+      classNames={{ inner: 'dialog-inner', content: 'dialog palette', overlay: 'dialog-veil' }}
+    >
+      <PaletteBody />
+    </Spotlight.Root>
   );
 }

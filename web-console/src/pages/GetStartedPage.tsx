@@ -1,9 +1,9 @@
-import { IconPlus, IconStack2 } from '@tabler/icons-react';
+import { IconStack2 } from '@tabler/icons-react';
 import { Link, useNavigate, useParams } from '@tanstack/react-router';
 import { useEffect, useState } from 'react';
 import { api, newIdempotencyKey } from '../api/client';
 import { type ApiError, asApiError } from '../api/error';
-import { useConnectInfo, useOnboarding, useRefresh, useStreams, useUsers } from '../api/queries';
+import { useConnectInfo, useGroups, useOnboarding, useRefresh, useStreams, useUsers } from '../api/queries';
 import type { Onboarding } from '../api/types';
 import { clock, dateTime, span } from '../lib/format';
 import { nextStep, type Step, STEPS, stepsDone } from '../lib/onboarding';
@@ -24,6 +24,9 @@ import { replicasOf } from '../lib/replicas';
 import { natsCommand } from '../lib/shell';
 import { keepsBucket } from '../lib/stream-words';
 import { fileStem } from '../lib/creds';
+import type { Issued } from './credentials/CreateDialog';
+import { FirstCredential } from './credentials/FirstCredential';
+import { ReadyDialog } from './credentials/ReadyDialog';
 
 const WORDS = ['None', 'One', 'Two', 'Three', 'Four'];
 const TITLE: Record<Step, string> = {
@@ -32,7 +35,7 @@ const TITLE: Record<Step, string> = {
   stream_created: 'Create a stream',
   published: 'First message kept',
 };
-const HELLO = { ...EMPTY_STREAM, name: 'HELLO', subjects: ['hello.>'] };
+const HELLO = { ...EMPTY_STREAM, name: 'HELLO', subjects: ['hello.>'], maxBytes: '50', maxBytesUnit: 'MB' as const };
 
 function Node({ state }: { state: 'done' | 'now' | 'later' }) {
   if (state === 'done') {
@@ -104,6 +107,8 @@ export function GetStartedPage() {
   const refresh = useRefresh();
   const query = useOnboarding(account, true);
   const [failure, setFailure] = useState<ApiError | null>(null);
+  const [issued, setIssued] = useState<Issued | null>(null);
+  const groups = useGroups(account).data;
   const done = query.data ? stepsDone(query.data) : 0;
 
   // The counts in the nav follow the checklist, not the slower refresh of the account.
@@ -161,7 +166,7 @@ export function GetStartedPage() {
                     {TITLE[step]}
                     <span className="vh">{look === 'done' ? ', done' : look === 'now' ? ', next' : ''}</span>
                   </h2>
-                  <StepBody step={step} state={state} account={account} next={next} />
+                  <StepBody step={step} state={state} account={account} next={next} onIssued={setIssued} />
                 </div>
               </li>
             );
@@ -171,11 +176,12 @@ export function GetStartedPage() {
           <LivePanel state={state} />
         </aside>
       </div>
+      {issued ? <ReadyDialog issued={issued} account={account} group={groups?.find((group) => group.id === issued.user.signing_key_group_id)} onDone={() => setIssued(null)} /> : null}
     </>
   );
 }
 
-function StepBody({ step, state, account, next }: { step: Step; state: Onboarding; account: string; next: Step | null }) {
+function StepBody({ step, state, account, next, onIssued }: { step: Step; state: Onboarding; account: string; next: Step | null; onIssued: (issued: Issued) => void }) {
   const { zone } = usePrefs();
   const info = useConnectInfo(account);
   const users = useUsers(account);
@@ -192,12 +198,7 @@ function StepBody({ step, state, account, next }: { step: Step; state: Onboardin
       ) : (
         <div className="stack">
           <p className="ink2">A file your client signs in with. It is shown once and never stored here.</p>
-          <div>
-            <ButtonLink look="primary" to="/accounts/$account/credentials" params={{ account }} search={{ create: true }}>
-              <IconPlus size={15} stroke={1.8} aria-hidden="true" />
-              Create credential
-            </ButtonLink>
-          </div>
+          <FirstCredential account={account} onIssued={onIssued} />
         </div>
       );
     case 'connected': {

@@ -1,3 +1,4 @@
+import { Tabs } from '@mantine/core';
 import { useEffect, useId, useRef, useState } from 'react';
 import { type CodeLanguage, highlight } from '../lib/highlight';
 import { CopyButton } from './Copy';
@@ -70,7 +71,7 @@ interface TabListProps {
   counts?: Record<string, string | number | undefined>;
 }
 
-/** Tabs by the pattern: one tab stop, arrows move. */
+/** A row of tabs that keeps the chosen one in view. The caller renders the panel, with the id `${id}-panel`. */
 export function TabList({ id, label, names, chosen, onChoose, counts }: TabListProps) {
   const list = useRef<HTMLDivElement>(null);
   const shown = JSON.stringify([chosen, counts]);
@@ -91,35 +92,20 @@ export function TabList({ id, label, names, chosen, onChoose, counts }: TabListP
     return () => window.removeEventListener('resize', show);
   }, [shown]);
   return (
-    <div
-      ref={list}
-      className="tabs"
-      role="tablist"
-      aria-label={label}
-      onKeyDown={(event) => {
-        const step = event.key === 'ArrowRight' ? 1 : event.key === 'ArrowLeft' ? -1 : 0;
-        if (!step) return;
-        event.preventDefault();
-        const next = names[(names.indexOf(chosen) + step + names.length) % names.length] as string;
-        onChoose(next);
-        document.getElementById(`${id}-${next}`)?.focus();
-      }}
-    >
-      {names.map((name) => (
-        <button
-          key={name}
-          type="button"
-          role="tab"
-          id={`${id}-${name}`}
-          aria-controls={`${id}-panel`}
-          aria-selected={name === chosen}
-          tabIndex={name === chosen ? 0 : -1}
-          onClick={() => onChoose(name)}
-        >
-          {name}
-          {counts?.[name] !== undefined ? <span className="count">{counts[name]}</span> : null}
-        </button>
-      ))}
-    </div>
+    <Tabs unstyled value={chosen} onChange={(name) => onChoose(name ?? chosen)}>
+      <Tabs.List ref={list} className="tabs" aria-label={label}>
+        {names.map((name) => (
+          <Tabs.Tab
+            key={name}
+            value={name}
+            id={`${id}-${name}`}
+            aria-controls={`${id}-panel`}
+            rightSection={counts?.[name] === undefined ? null : <span className="count">{counts[name]}</span>}
+          >
+            {name}
+          </Tabs.Tab>
+        ))}
+      </Tabs.List>
+    </Tabs>
   );
 }

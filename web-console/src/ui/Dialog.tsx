@@ -58,7 +58,7 @@ function giveBack(to: HTMLElement, tries: number): void {
 }
 
 /** Gives the focus back when a dialog closes, also when it leaves the page as it closes, which Mantine does not see. */
-function useFocusBack(opened: boolean): void {
+export function useFocusBack(opened: boolean): void {
   // Before the page turns inert, which takes the focus off it, and before Mantine moves the focus into the dialog.
   useLayoutEffect(() => {
     if (!opened) return undefined;

@@ -1,72 +1,52 @@
+import { Notifications, notifications, notificationsStore } from '@mantine/notifications';
 import { IconX } from '@tabler/icons-react';
-import { useEffect, useSyncExternalStore } from 'react';
 import { asApiError } from '../api/error';
 import { Button } from './Button';
 import { StateMark } from './StateMark';
 
 // Notes tell of things that are done. What needs an answer never appears here.
 
-interface DoneNote {
-  id: number;
-  text: string;
-  undo?: (() => Promise<void>) | undefined;
-}
+const MOST = 3;
+type Undo = () => Promise<void>;
 
-let notes: readonly DoneNote[] = [];
-let lastId = 0;
-const listeners = new Set<() => void>();
-
-function set(next: readonly DoneNote[]): void {
-  notes = next;
-  for (const listener of listeners) listener();
-}
-
-/** With `undo`, for ten seconds, a way back. */
-export function noteDone(text: string, undo?: () => Promise<void>): void {
-  set([...notes.slice(-2), { id: ++lastId, text, undo }]);
-}
-
-function One({ note }: { note: DoneNote }) {
-  const close = () => set(notes.filter((other) => other.id !== note.id));
-  useEffect(() => {
-    const timer = setTimeout(() => set(notes.filter((other) => other.id !== note.id)), note.undo ? 10_000 : 8_000);
-    return () => clearTimeout(timer);
-  }, [note.id, note.undo]);
+function DoneNote({ text, undo, onClose }: { text: string; undo: Undo | undefined; onClose: () => void }) {
   return (
     <div className="done-note">
       <StateMark state="steady" />
-      <span className="grow">{note.text}</span>
-      {note.undo ? (
+      <span className="grow">{text}</span>
+      {undo ? (
         <Button
           size="compact"
           onClick={() => {
-            close();
-            note.undo?.().catch((error: unknown) => noteDone(asApiError(error).message));
+            onClose();
+            undo().catch((error: unknown) => noteDone(asApiError(error).message));
           }}
         >
           Undo
         </Button>
       ) : null}
-      <Button look="ghost" size="compact" square aria-label="Close note" onClick={close}>
+      <Button look="ghost" size="compact" square aria-label="Close note" onClick={onClose}>
         <IconX size={14} stroke={1.6} aria-hidden="true" />
       </Button>
     </div>
   );
 }
 
+/** With `undo`, for ten seconds, a way back. The oldest note makes room, so that a new one never waits. */
+export function noteDone(text: string, undo?: Undo): void {
+  const oldest = notificationsStore.getState().notifications.at(-MOST)?.id;
+  if (oldest) notifications.hide(oldest);
+  const id: string = notifications.show({
+    role: 'group',
+    autoClose: undo ? 10_000 : 8_000,
+    message: <DoneNote text={text} undo={undo} onClose={() => notifications.hide(id)} />,
+  });
+}
+
 export function DoneNotes() {
-  const shown = useSyncExternalStore(
-    (listener) => {
-      listeners.add(listener);
-      return () => listeners.delete(listener);
-    },
-    () => notes,
-  );
   return (
     <div className="done-notes" role="status">
-      {shown.map((note) => (
-        <One key={note.id} note={note} />
-      ))}
+      <Notifications unstyled withinPortal={false} limit={MOST} transitionDuration={0} renderNotification={(note) => note.message} />
     </div>
   );
 }

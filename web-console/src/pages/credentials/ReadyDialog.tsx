@@ -126,7 +126,11 @@ export function ReadyDialog({ issued, account, group, onDone }: Props) {
             <CopyButton text={text} what={own ? 'JWT' : 'credential file'}>
               Copy
             </CopyButton>
-            <Button size="compact" look="primary" data-autofocus onClick={() => download(file, text)}>
+            <Button size="compact" look="primary" data-autofocus onClick={() => {
+                download(file, text);
+                setStored(true);
+                setAsked(false);
+              }}>
               <IconDownload size={15} stroke={1.6} aria-hidden="true" />
               Download
             </Button>
