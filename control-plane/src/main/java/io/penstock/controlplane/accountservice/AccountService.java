@@ -174,6 +174,14 @@ public interface AccountService {
 
     void acknowledgeClientChanges(Reason why, List<String> ids);
 
+    /** The ids of the accounts to which a client connected at or after this time. */
+    List<String> connectedAccounts(Reason why, Instant since);
+
+    /** A region as account-service sees it, with the accounts whose latest claims it has not confirmed. */
+    record RegionStatus(String name, boolean connected, int nodes, List<String> accountsBehind) {}
+
+    List<RegionStatus> regions(Reason why);
+
     /** The capacity and use of each node that answers. */
     List<JsonNode> nodes(Reason why);
 

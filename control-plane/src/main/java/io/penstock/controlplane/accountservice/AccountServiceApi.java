@@ -73,6 +73,10 @@ public interface AccountServiceApi {
 
     record Acknowledgement(List<String> ids) {}
 
+    record ConnectedAccounts(List<String> accountIds) {}
+
+    record RegionList(List<AccountService.RegionStatus> regions) {}
+
     record Nodes(List<JsonNode> nodes) {}
 
     @PUT
@@ -148,6 +152,14 @@ public interface AccountServiceApi {
     @POST
     @Path("/client-changes/actions/acknowledge")
     Uni<Void> acknowledge(@NotBody Reason why, Acknowledgement request);
+
+    @GET
+    @Path("/connected-accounts")
+    Uni<ConnectedAccounts> connectedAccounts(@NotBody Reason why, @QueryParam("since") long since);
+
+    @GET
+    @Path("/regions")
+    Uni<RegionList> regions(@NotBody Reason why);
 
     @GET
     @Path("/nodes")

@@ -172,6 +172,16 @@ public class HttpAccountService implements AccountService {
     }
 
     @Override
+    public List<String> connectedAccounts(Reason why, Instant since) {
+        return await(why, api.connectedAccounts(why, since.getEpochSecond())).accountIds();
+    }
+
+    @Override
+    public List<RegionStatus> regions(Reason why) {
+        return await(why, api.regions(why)).regions();
+    }
+
+    @Override
     public List<JsonNode> nodes(Reason why) {
         return await(why, api.nodes(why)).nodes();
     }

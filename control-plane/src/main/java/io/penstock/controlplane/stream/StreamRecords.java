@@ -1,5 +1,6 @@
 package io.penstock.controlplane.stream;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.tenancy.Scope;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Records of streams. Runs in its caller's transaction; row-level security shows those of its organisation. */
@@ -26,6 +28,15 @@ public class StreamRecords {
                         .getResultList())
                 .stream()
                 .collect(Collectors.toMap(StreamRecord::name, Function.identity()));
+    }
+
+    /** Tells by a stream's info whether it is deleted and only kept to be restored. */
+    public Predicate<JsonNode> deletedIn(String account) {
+        Map<String, StreamRecord> known = ofAccount(account);
+        return info -> {
+            StreamRecord record = known.get(info.at("/config/name").asText());
+            return record != null && record.deleted(info);
+        };
     }
 
     Optional<StreamRecord> find(String account, String name) {

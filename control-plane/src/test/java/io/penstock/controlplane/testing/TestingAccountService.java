@@ -51,6 +51,22 @@ public class TestingAccountService implements AccountService {
     }
 
     @Override
+    public List<String> connectedAccounts(Reason why, Instant since) {
+        return List.of();
+    }
+
+    private volatile List<RegionStatus> regions = List.of(new RegionStatus("default", true, 1, List.of()));
+
+    public void regions(List<RegionStatus> now) {
+        regions = now;
+    }
+
+    @Override
+    public List<RegionStatus> regions(Reason why) {
+        return regions;
+    }
+
+    @Override
     public List<JsonNode> nodes(Reason why) {
         ObjectNode node = JsonNodeFactory.instance.objectNode().put("name", "node-a");
         node.putArray("tags").add("az:a");

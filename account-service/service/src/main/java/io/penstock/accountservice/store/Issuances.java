@@ -46,6 +46,15 @@ public class Issuances implements PanacheRepositoryBase<IssuanceEntity, String> 
         return last == null ? OptionalLong.empty() : OptionalLong.of(last);
     }
 
+    /** The ids of the accounts to which a client connected at or after this time. */
+    public List<String> connectedSince(Instant since) {
+        return getEntityManager()
+                .createQuery(
+                        "select distinct accountId from IssuanceEntity where lastConnected >= :since", String.class)
+                .setParameter("since", since)
+                .getResultList();
+    }
+
     /** Whether a later token was issued to the same key. */
     public boolean isSuperseded(IssuanceEntity issuance) {
         return count(

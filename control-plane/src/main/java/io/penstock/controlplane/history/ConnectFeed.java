@@ -1,0 +1,51 @@
+package io.penstock.controlplane.history;
+
+import io.penstock.controlplane.accountservice.AccountService;
+import io.penstock.controlplane.web.Ids;
+import io.quarkus.scheduler.Scheduled;
+import io.smallrye.common.annotation.RunOnVirtualThread;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import org.jboss.logging.Logger;
+
+/** Wakes the idle accounts to which a client connected. One call to account-service covers all accounts. */
+@ApplicationScoped
+class ConnectFeed {
+    private static final Logger LOG = Logger.getLogger(ConnectFeed.class);
+
+    /** Covers the second for which account-service collects events, and a difference of the clocks. */
+    private static final Duration OVERLAP = Duration.ofSeconds(5);
+
+    private final AccountService accountService;
+    private final SampleQueue queue;
+    private final Ids ids;
+    private final Clock clock;
+    private volatile Instant since;
+
+    ConnectFeed(AccountService accountService, SampleQueue queue, Ids ids, HistoryConfig config, Clock clock) {
+        this.accountService = accountService;
+        this.queue = queue;
+        this.ids = ids;
+        this.clock = clock;
+        this.since = clock.instant().minus(config.idleInterval());
+    }
+
+    @Scheduled(every = "${penstock.history.wake-every:5s}", concurrentExecution = Scheduled.ConcurrentExecution.SKIP)
+    @RunOnVirtualThread
+    void round() {
+        Instant asked = clock.instant();
+        try {
+            List<String> accounts = accountService.connectedAccounts(
+                    new AccountService.Reason("system:history", "connected_accounts.read", ids.next("req")), since);
+            if (!accounts.isEmpty()) {
+                queue.connected(accounts, since);
+            }
+            since = asked.minus(OVERLAP);
+        } catch (RuntimeException failed) {
+            LOG.debugf("cannot ask who connected, will retry: %s", failed.toString());
+        }
+    }
+}

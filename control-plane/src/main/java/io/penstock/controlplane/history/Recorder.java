@@ -1,0 +1,78 @@
+package io.penstock.controlplane.history;
+
+import io.penstock.controlplane.sample.Sample;
+import io.penstock.controlplane.tenancy.Tenancy;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/** Stores a sample with its rollups and plans the next one, in one transaction. */
+@ApplicationScoped
+class Recorder {
+    private final Tenancy tenancy;
+    private final SampleQueue queue;
+    private final SampleStore store;
+    private final SeriesTable series;
+    private final Rollups rollups;
+    private final Pace pace;
+
+    Recorder(
+            Tenancy tenancy,
+            SampleQueue queue,
+            SampleStore store,
+            SeriesTable series,
+            Rollups rollups,
+            HistoryConfig config) {
+        this.tenancy = tenancy;
+        this.queue = queue;
+        this.store = store;
+        this.series = series;
+        this.rollups = rollups;
+        this.pace = new Pace(config.interval(), config.idleInterval());
+    }
+
+    /** Returns the wait until the next sample; empty when the lease was lost and nothing was stored. */
+    Optional<Duration> record(SampleQueue.Task task, Sample sample, Duration took) {
+        String account = task.accountId();
+        Instant now = sample.time();
+        Optional<StoredSample> stored = tenancy.runAs(task.orgId(), scope -> store.find(account));
+        Step step = Step.of(stored, sample, task.quietUntil());
+        boolean large = step.snapshot().large();
+        Duration shortest = pace.shortest(large, took);
+        Duration wait = pace.planned(shortest, Duration.between(step.idleSince(), now));
+        StoredSample next = new StoredSample(step.snapshot(), step.idleSince(), Pace.continuesUntil(now, wait));
+        byte[] document = store.encode(step.snapshot());
+        boolean expire = stored.filter(before -> Resolution.TEN_MINUTES
+                        .floor(before.snapshot().time())
+                        .equals(Resolution.TEN_MINUTES.floor(now)))
+                .isEmpty();
+
+        return tenancy.runAs(task.orgId(), scope -> {
+            if (!queue.finish(task, new SampleQueue.Next(now.plus(shortest), now.plus(wait), large, 0))) {
+                return Optional.empty();
+            }
+            store.save(task.orgId(), account, next, document);
+            rollups.add(task.orgId(), series.admit(task.orgId(), account, step), step);
+            if (expire) {
+                rollups.expire(account, now);
+                series.removeEmpty(account);
+            }
+            return Optional.of(wait);
+        });
+    }
+
+    /** Ends the lease without a sample. Old rows expire all the same. */
+    void postpone(SampleQueue.Task task, SampleQueue.Next next, Instant now) {
+        tenancy.runAs(task.orgId(), scope -> {
+            if (queue.finish(task, next)) {
+                rollups.expire(task.accountId(), now);
+            }
+            return null;
+        });
+    }
+
+    Pace pace() {
+        return pace;
+    }
+}

@@ -1,0 +1,110 @@
+package io.penstock.controlplane.history;
+
+import io.penstock.controlplane.tenancy.Tenancy;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.persistence.EntityManager;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** When each account is sampled next. A lease gives an account to one worker of one process. */
+@ApplicationScoped
+class SampleQueue {
+    /** An account that a dead process had taken comes back after this time. */
+    private static final Duration LEASE = Duration.ofMinutes(2);
+
+    private final EntityManager database;
+    private final Tenancy tenancy;
+
+    /**
+     * An account that is leased.
+     *
+     * @param quietUntil no client connected between the last sample and this time
+     */
+    record Task(
+            String accountId,
+            String orgId,
+            boolean large,
+            int failures,
+            Optional<Instant> quietUntil,
+            Instant leasedUntil) {}
+
+    /**
+     * When it is due again.
+     *
+     * @param earliest when it is due if it is woken
+     */
+    record Next(Instant earliest, Instant due, boolean large, int failures) {}
+
+    SampleQueue(EntityManager database, Tenancy tenancy) {
+        this.database = database;
+        this.tenancy = tenancy;
+    }
+
+    /** The account that has waited longest among the large ones, or among the others. */
+    Optional<Task> take(boolean large, Instant now) {
+        return lease("large = ?3 and next_at <= ?1", large, now);
+    }
+
+    /** This account, whether it is due or not; empty while another worker has it. */
+    Optional<Task> take(String accountId, Instant now) {
+        return lease("account_id = ?3", accountId, now);
+    }
+
+    private Optional<Task> lease(String condition, Object value, Instant now) {
+        Instant until = now.plus(LEASE);
+        List<?> rows = tenancy.worker(() -> database.createNativeQuery(
+                        "update sample_task t set leased_until = ?2, woken = false, quiet_until = null from"
+                                + " (select account_id, quiet_until from sample_task where leased_until <= ?1 and "
+                                + condition + " order by next_at limit 1 for update skip locked) due"
+                                + " where t.account_id = due.account_id"
+                                + " returning t.account_id, t.org_id, t.large, t.failures, due.quiet_until")
+                .setParameter(1, now)
+                .setParameter(2, until)
+                .setParameter(3, value)
+                .getResultList());
+        return rows.stream()
+                .map(row -> (Object[]) row)
+                .map(row -> new Task(
+                        (String) row[0],
+                        (String) row[1],
+                        (Boolean) row[2],
+                        ((Number) row[3]).intValue(),
+                        Optional.ofNullable((Instant) row[4]),
+                        until))
+                .findFirst();
+    }
+
+    /** Ends the lease in the caller's transaction. False when it was lost: then nothing may be written. */
+    boolean finish(Task task, Next next) {
+        return database.createNativeQuery("update sample_task set leased_until = 'epoch', earliest_at = ?3,"
+                                + " due_at = ?4, large = ?5, failures = ?6 where account_id = ?1 and leased_until = ?2")
+                        .setParameter(1, task.accountId())
+                        .setParameter(2, task.leasedUntil())
+                        .setParameter(3, next.earliest())
+                        .setParameter(4, next.due())
+                        .setParameter(5, next.large())
+                        .setParameter(6, next.failures())
+                        .executeUpdate()
+                == 1;
+    }
+
+    /** In the caller's transaction. It never waits for the sampler, which may hold the row. */
+    void wake(String accountId) {
+        database.createNativeQuery("update sample_task set woken = true where account_id in (select account_id"
+                        + " from sample_task where account_id = ?1 and not woken for update skip locked)")
+                .setParameter(1, accountId)
+                .executeUpdate();
+    }
+
+    /** Wakes accounts to which a client connected after {@code since}. */
+    void connected(List<String> accountIds, Instant since) {
+        tenancy.worker(() -> database.createNativeQuery("update sample_task set woken = true, quiet_until = ?2"
+                        + " where account_id in (select account_id from sample_task where account_id = any (?1)"
+                        + " and quiet_until is null for update skip locked)")
+                .setParameter(1, accountIds.toArray(String[]::new))
+                .setParameter(2, since)
+                .executeUpdate());
+    }
+}

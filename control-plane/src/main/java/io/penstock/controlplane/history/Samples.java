@@ -1,0 +1,43 @@
+package io.penstock.controlplane.history;
+
+import io.penstock.controlplane.sample.Sample;
+import io.penstock.controlplane.sample.SampleBounds;
+import io.penstock.controlplane.sample.SampleReader;
+import io.penstock.controlplane.sample.Snapshot;
+import io.penstock.controlplane.tenancy.Tenancy;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.util.Optional;
+
+/** An account's samples for other features. The caller checks rights; no transaction may be open. */
+@ApplicationScoped
+public class Samples {
+    private final Tenancy tenancy;
+    private final SampleReader reader;
+    private final SampleStore store;
+    private final SampleQueue queue;
+
+    Samples(Tenancy tenancy, SampleReader reader, SampleStore store, SampleQueue queue) {
+        this.tenancy = tenancy;
+        this.reader = reader;
+        this.store = store;
+        this.queue = queue;
+    }
+
+    /** Reads the broker now, and stores nothing. */
+    public Sample fresh(String orgId, String accountId) {
+        return reader.everything(orgId, accountId, SampleBounds.FULL);
+    }
+
+    /** Empty before the account's first sample. */
+    public Optional<Snapshot> latest(String orgId, String accountId) {
+        return tenancy.runAs(orgId, scope -> store.find(accountId)).map(StoredSample::snapshot);
+    }
+
+    /** Has an idle account sampled as soon as one in use would be. */
+    public void wake(String orgId, String accountId) {
+        tenancy.runAs(orgId, scope -> {
+            queue.wake(accountId);
+            return null;
+        });
+    }
+}
