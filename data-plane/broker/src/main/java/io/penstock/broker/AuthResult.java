@@ -15,17 +15,31 @@ public sealed interface AuthResult {
      * @param error text inside the quotes of {@code -ERR}
      * @param detail for the server's log and for {@code callout}; never sent to the client
      * @param callout the account of the auth callout that is told of the refusal, or null
+     * @param known the user, if its account issued the JWT; else null
      */
-    record Rejected(String error, ClosedReason reason, String detail, Account callout) implements AuthResult {
+    record Rejected(String error, ClosedReason reason, String detail, Account callout, KnownUser known)
+            implements AuthResult {
+        public Rejected(String error, ClosedReason reason, String detail, Account callout) {
+            this(error, reason, detail, callout, null);
+        }
+
         public Rejected(String error, ClosedReason reason, String detail) {
             this(error, reason, detail, null);
         }
 
         /** The same refusal, with its detail told to the account of a callout. */
         public Rejected reportedTo(Account account) {
-            return new Rejected(error, reason, detail, account);
+            return new Rejected(error, reason, detail, account, known);
+        }
+
+        /** The same refusal, which the user's account may see with its detail. */
+        public Rejected of(KnownUser user) {
+            return new Rejected(error, reason, detail, callout, user);
         }
     }
+
+    /** A user whose JWT was signed by a key of its account. */
+    record KnownUser(Account account, String key, String name) {}
 
     String VIOLATION = "Authorization Violation";
 

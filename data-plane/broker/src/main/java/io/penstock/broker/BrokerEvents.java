@@ -13,6 +13,13 @@ public interface BrokerEvents {
     /** Authentication failed. */
     default void authenticationFailed(Connection connection, AuthResult.Rejected rejected) {}
 
+    /**
+     * A user of the account was refused a subject, a subscription or a place under a limit.
+     *
+     * @param error the text of the {@code -ERR} that it gets
+     */
+    default void refused(Account account, Connection connection, String error) {}
+
     /** A connection is about to be closed because it does not read fast enough. */
     default void slowConsumer(Connection connection, ClosedReason reason) {}
 

@@ -4,6 +4,7 @@ import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.broker.permission.Permissions;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
 
 /**
  * The server's view of one connection. Reading is safe from any thread and may lag; changes are carried out on the
@@ -55,6 +56,11 @@ public interface Connection {
 
     /** A snapshot. */
     Collection<Subscription> subscriptions();
+
+    /** The consumers that it pulled from last, as {@code stream.consumer} in wire bytes. */
+    default List<String> pulledConsumers() {
+        return List.of();
+    }
 
     boolean isClosed();
 

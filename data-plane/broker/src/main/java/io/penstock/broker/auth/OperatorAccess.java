@@ -7,6 +7,7 @@ import io.penstock.broker.ClosedReason;
 import io.penstock.broker.Connection;
 import io.penstock.broker.Identity;
 import io.penstock.broker.ServerIdentity;
+import io.penstock.broker.management.ManagementServices;
 import io.penstock.broker.resolver.AccountDirectory;
 import io.penstock.broker.resolver.ClaimsException;
 import io.penstock.broker.resolver.LoadedAccount;
@@ -97,6 +98,9 @@ final class OperatorAccess extends AccessControl {
                 system.accountAdded(account.account());
             }
         });
+        if (hasSystem) {
+            ManagementServices.start(broker, directory, new ScopedRules(), clock, workers.claims());
+        }
         directory.addListener(live);
         broker.addEvents(live);
         broker.setAuthenticator(authenticator);

@@ -12,6 +12,7 @@ import io.penstock.broker.resolver.AccountDirectory;
 import io.penstock.broker.resolver.LoadedAccount;
 import io.penstock.claims.InvalidTokenException;
 import io.penstock.claims.UserClaims;
+import io.penstock.claims.ValidationResults;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Set;
@@ -93,6 +94,11 @@ final class OperatorAuthenticator implements Authenticator {
     private void begin(ConnectRequest request, ConnectionInfo connection, Consumer<AuthResult> answer) {
         try {
             Token token = decode(request);
+            ValidationResults validity = token.claims().validate(clock.instant());
+            if (validity.isBlocking(true)) {
+                refuseInvalid(token.claims(), validity, answer);
+                return;
+            }
             requirePinned(token.claims().account());
             var _ = accounts.lookup(token.claims().account())
                     .whenCompleteAsync(
@@ -130,11 +136,30 @@ final class OperatorAuthenticator implements Authenticator {
         if (token.claims().limits().proxyRequired()) {
             throw new ProxyRequiredException("user " + token.claims().subject() + " must come through a trusted proxy");
         }
-        if (token.claims().validate(clock.instant()).isBlocking(true)) {
-            throw new RefusedException("user JWT of " + token.claims().subject() + " is not valid: "
-                    + token.claims().validate(clock.instant()));
-        }
         return token;
+    }
+
+    /** A JWT whose only fault is its time is reported to its account. */
+    private void refuseInvalid(UserClaims user, ValidationResults validity, Consumer<AuthResult> answer) {
+        AuthResult.Rejected rejected =
+                AuthResult.violation("user JWT of " + user.subject() + " is not valid: " + validity);
+        if (validity.isBlocking(false) || !isPinned(user.account())) {
+            answer.accept(rejected);
+            return;
+        }
+        var _ = accounts.lookup(user.account())
+                .whenComplete((account, failure) ->
+                        answer.accept(failure == null ? attributed(rejected, user, account) : rejected));
+    }
+
+    /** Anybody can name an account in a JWT, so only JWTs that the account issued count as its users'. */
+    private static AuthResult.Rejected attributed(
+            AuthResult.Rejected rejected, UserClaims user, LoadedAccount account) {
+        if (!account.claims().maySignUsers(user.issuer()) || UserVerifier.isManagement(user, account.claims())) {
+            return rejected;
+        }
+        return rejected.of(new AuthResult.KnownUser(
+                account.account(), user.subject(), user.registered().name()));
     }
 
     private Token token(ConnectRequest request) throws RefusedException {
@@ -209,7 +234,7 @@ final class OperatorAuthenticator implements Authenticator {
             }
             return verifier.admit(token.claims(), token.jwt(), account, request, connection, clock.instant());
         } catch (RefusedException e) {
-            return AuthResult.violation(e.getMessage());
+            return attributed(AuthResult.violation(e.getMessage()), token.claims(), account);
         } catch (RuntimeException e) {
             return AuthResult.violation("authentication failed: " + e);
         }

@@ -99,6 +99,12 @@ public final class ClientConnection extends AccountConnection implements ClientE
         }
     }
 
+    /** Sends an error about one operation and reports it to the account; on the loop. */
+    void refuse(String error) {
+        send(ErrorText.line(error));
+        context.clients().refused(account(), this, error);
+    }
+
     CookieCredentials cookies() {
         return cookies;
     }
@@ -254,6 +260,11 @@ public final class ClientConnection extends AccountConnection implements ClientE
     @Override
     public Collection<Subscription> subscriptions() {
         return List.copyOf(session.subscriptions());
+    }
+
+    @Override
+    public List<String> pulledConsumers() {
+        return session.pulledConsumers();
     }
 
     @Override

@@ -75,6 +75,11 @@ public final class ClientRegistry {
         events.tell(listener -> listener.authenticationFailed(connection, rejected));
     }
 
+    /** Reports a refusal to a user of the account. */
+    public void refused(Account account, AccountConnection connection, String error) {
+        events.tell(listener -> listener.refused(account, connection, error));
+    }
+
     void rateLimited(Account account, AccountConnection connection, RateLimit limit) {
         LOG.info("cid:{} of account {} is rate limited: {}", connection.id(), account.name(), limit.describe());
         events.tell(listener -> listener.rateLimited(account, connection, limit));

@@ -210,15 +210,15 @@ public final class ClientSession implements ProtocolSink {
         }
 
         if (!connection.memory.bind(bound, identity, request)) {
-            connection.close(ClosedReason.SUBSCRIPTION_MEMORY_EXCEEDED, ErrorText.ACCOUNT_CONNECTIONS);
+            turnAway(bound, ClosedReason.SUBSCRIPTION_MEMORY_EXCEEDED, ErrorText.ACCOUNT_CONNECTIONS);
             return;
         }
         if (!bound.admit(connection)) {
             Restriction restriction = bound.restriction();
             if (restriction.stopsAll() && !identity.management()) {
-                connection.close(ClosedReason.ACCOUNT_SUSPENDED, ErrorText.suspended(restriction));
+                turnAway(bound, ClosedReason.ACCOUNT_SUSPENDED, ErrorText.suspended(restriction));
             } else {
-                connection.close(ClosedReason.MAX_ACCOUNT_CONNECTIONS_EXCEEDED, ErrorText.ACCOUNT_CONNECTIONS);
+                turnAway(bound, ClosedReason.MAX_ACCOUNT_CONNECTIONS_EXCEEDED, ErrorText.ACCOUNT_CONNECTIONS);
             }
             return;
         }
@@ -241,6 +241,11 @@ public final class ClientSession implements ProtocolSink {
         if (request.verbose() && !request.implicit()) {
             connection.send(OK);
         }
+    }
+
+    private void turnAway(LocalAccount from, ClosedReason reason, String error) {
+        context.clients().refused(from, connection, error);
+        connection.close(reason, error);
     }
 
     private boolean refuseCapabilities() {
@@ -284,7 +289,7 @@ public final class ClientSession implements ProtocolSink {
         String queue = queueLength == 0 ? null : text(bytes, queueOffset, queueLength);
         String error = subscriptions.add(account, permissions, subject, queue, text(bytes, sidOffset, sidLength));
         if (error != null) {
-            connection.send(ErrorText.line(error));
+            connection.refuse(error);
         } else if (request.verbose()) {
             connection.send(OK);
         }
@@ -339,7 +344,7 @@ public final class ClientSession implements ProtocolSink {
         connection.tracksReplies = changed.responses() != null;
         publisher.bind(account, request, changed);
         for (String error : subscriptions.apply(changed)) {
-            connection.send(ErrorText.line(error));
+            connection.refuse(error);
         }
     }
 
@@ -465,6 +470,10 @@ public final class ClientSession implements ProtocolSink {
 
     long inBytes() {
         return publisher.bytes();
+    }
+
+    List<String> pulledConsumers() {
+        return publisher.pulledConsumers();
     }
 
     int subscriptionCount() {

@@ -43,6 +43,7 @@ final class Publisher {
     private final Router router;
     private final Origin origin;
     private final Consumer<Slice> onMapped;
+    private final PulledConsumers pulled;
 
     private LocalAccount account;
     private AccountLane counters;
@@ -57,6 +58,7 @@ final class Publisher {
     Publisher(ClientConnection connection, Consumer<Slice> onMapped) {
         this.onMapped = onMapped;
         this.connection = connection;
+        this.pulled = new PulledConsumers(connection.memory);
         this.lane = connection.lane;
         this.router = connection.context.routers().of(lane);
         this.origin = new Origin.Client(connection, connection);
@@ -79,6 +81,7 @@ final class Publisher {
         if (guard != null) {
             guard.close();
         }
+        pulled.clear();
     }
 
     void publish(ProtocolParser parsed, byte[] input) {
@@ -121,9 +124,12 @@ final class Publisher {
             refuse(message, ErrorText.publishDenied(message.subject()));
             return;
         }
-        if (!message.replySlice().isEmpty() && isReservedReply(message)) {
-            refuse(message, ErrorText.replyDenied(message.reply()));
-            return;
+        if (!message.replySlice().isEmpty()) {
+            if (isReservedReply(message)) {
+                refuse(message, ErrorText.replyDenied(message.reply()));
+                return;
+            }
+            pulled.note(message.subjectSlice());
         }
         Restriction restriction = account.restriction();
         if (restriction != Restriction.NONE && refuseRestricted(message, restriction)) {
@@ -149,7 +155,7 @@ final class Publisher {
                 || message.subjectSlice().startsWith(SYSTEM_REQUEST)) {
             return false;
         }
-        connection.send(ErrorText.line(ErrorText.publishRestricted(message.subject(), restriction)));
+        connection.refuse(ErrorText.publishRestricted(message.subject(), restriction));
         if (!message.replySlice().isEmpty() && account.jetStream() != null) {
             connection.context.jetStream().publishRestricted(account, message.subject(), message.reply());
         }
@@ -184,7 +190,7 @@ final class Publisher {
             return !management && (!guarded || guard.allows(text, 0, text.length, lane.now()));
         });
         if (verdict instanceof MessageTraces.Verdict.Denied denied) {
-            connection.send(ErrorText.line(ErrorText.publishDenied(denied.destination())));
+            connection.refuse(ErrorText.publishDenied(denied.destination()));
         } else if (verdict instanceof MessageTraces.Verdict.Drop && request.verbose()) {
             connection.send(OK);
         }
@@ -192,7 +198,7 @@ final class Publisher {
     }
 
     private void refuse(Envelope message, String error) {
-        connection.send(ErrorText.line(error));
+        connection.refuse(error);
         if (message.trace() != null) {
             message.trace().refused(error);
         }
@@ -262,6 +268,10 @@ final class Publisher {
         if (guard != null) {
             guard.received(replies, System.nanoTime());
         }
+    }
+
+    List<String> pulledConsumers() {
+        return pulled.names();
     }
 
     long messages() {

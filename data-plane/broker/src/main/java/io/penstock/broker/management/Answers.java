@@ -1,0 +1,87 @@
+package io.penstock.broker.management;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.broker.Broker;
+import io.penstock.broker.resolver.AccountDirectory;
+import io.penstock.broker.resolver.LoadedAccount;
+import io.penstock.protocol.Subjects;
+
+/** This node's answer to one question about one account. */
+final class Answers {
+    /** The question that the asker's own node answers alone. */
+    static final String ACCESS = "ACCESS";
+
+    private final Broker broker;
+    private final AccountDirectory directory;
+    private final RecentEvents events;
+    private final UserRules rules;
+
+    Answers(Broker broker, AccountDirectory directory, RecentEvents events, UserRules rules) {
+        this.broker = broker;
+        this.directory = directory;
+        this.events = events;
+        this.rules = rules;
+    }
+
+    /** The answer names the nodes that answer too, so that the asker knows when it has all. */
+    ObjectNode to(String accountName, String operation, JsonNode question) {
+        ObjectNode answer = JsonNodeFactory.instance
+                .objectNode()
+                .put("server_id", broker.identity().id())
+                .put("node", broker.identity().name())
+                .put("cluster", broker.identity().cluster());
+        ArrayNode peers = answer.putArray("peers");
+        if (!operation.equals(ACCESS)) {
+            broker.cluster().nodes().keySet().forEach(peers::add);
+        }
+        LoadedAccount account = directory.find(accountName);
+        String node = question.path("node").textValue();
+        if (account != null && (node == null || node.equals(broker.identity().name()))) {
+            answer.set("data", data(account, operation, question));
+        }
+        return answer;
+    }
+
+    private ObjectNode data(LoadedAccount loaded, String operation, JsonNode question) {
+        return switch (operation) {
+            case "LIST" -> open(loaded).list(question);
+            case "GET" -> open(loaded).detail(question);
+            case "KICK" -> open(loaded).kick(question);
+            case "USERS" -> open(loaded).users();
+            case "TRAFFIC" -> open(loaded).traffic();
+            case "EVENTS" -> events.list(loaded.key(), question);
+            case ACCESS -> access(loaded, question);
+            default -> JsonNodeFactory.instance.objectNode().put("error", "unknown operation " + operation);
+        };
+    }
+
+    private OpenConnections open(LoadedAccount loaded) {
+        return new OpenConnections(broker, loaded.account());
+    }
+
+    private ObjectNode access(LoadedAccount loaded, JsonNode question) {
+        UserRules.User user = new UserRules.User(
+                question.path("signing_key").asText(),
+                question.path("user_key").asText(),
+                question.path("user_name").asText(),
+                Texts.all(question.path("tags")));
+        String subject = Subjects.fromUtf8(question.path("subject").asText());
+        String queue = question.path("queue").textValue();
+        return switch (rules.of(loaded.claims(), user)) {
+            case UserRules.Result.Refused refused ->
+                AccessCheck.verdict(AccessCheck.Reason.LOGIN_REFUSED).put("detail", refused.reason());
+            case UserRules.Result.Granted granted -> {
+                AccessCheck check = new AccessCheck(granted, loaded.account().restriction());
+                yield question.path("action").asText().equals("publish")
+                        ? check.publish(
+                                subject,
+                                loaded.account().mappings(),
+                                broker.identity().domain())
+                        : check.subscribe(subject, queue == null ? null : Subjects.fromUtf8(queue));
+            }
+        };
+    }
+}

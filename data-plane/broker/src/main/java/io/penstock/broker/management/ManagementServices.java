@@ -1,0 +1,161 @@
+package io.penstock.broker.management;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.penstock.broker.Account;
+import io.penstock.broker.Broker;
+import io.penstock.broker.Connection;
+import io.penstock.broker.ConnectionKind;
+import io.penstock.broker.Management;
+import io.penstock.broker.RoutedMessage;
+import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.resolver.AccountDirectory;
+import io.penstock.broker.resolver.LoadedAccount;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Carries a management connection's question {@code $SYS.REQ.MANAGE.<operation>} to all nodes and their answers back.
+ * Both travel in the system account, so a node answers even if it has never loaded the account, and the account's name
+ * comes from the asker's connection. Answers are made on a thread that tenants' own requests do not use.
+ */
+public final class ManagementServices {
+    private static final Logger LOG = LoggerFactory.getLogger(ManagementServices.class);
+
+    private static final String ASK = "$SYS.REQ.MANAGE.";
+    private static final String QUESTION = "$SYS.MANAGE.QUESTION.";
+    private static final String ANSWER = "$SYS.MANAGE.ANSWER.";
+    private static final int MAX_WAITING = 1024;
+    private static final int TRIM_SECONDS = 10;
+    private static final byte[] NO_HEADERS = {};
+
+    private final Broker broker;
+    private final Account system;
+    private final String answerPrefix;
+    private final RecentEvents events;
+    private final Answers answers;
+    private final ThreadPoolExecutor executor;
+
+    /** The accounts that have a management key, by name. */
+    private final Map<String, Account> managed = new ConcurrentHashMap<>();
+
+    /** Made when first needed, because a mapper costs start-up time. */
+    private static final class Reader {
+        private static final ObjectMapper MAPPER = new ObjectMapper();
+    }
+
+    private ManagementServices(Broker broker, AccountDirectory directory, UserRules rules, InstantSource clock) {
+        this.broker = broker;
+        this.system = broker.accounts().system();
+        this.answerPrefix = ANSWER + broker.identity().id() + ".";
+        this.events =
+                new RecentEvents(OpenConnections.prefix(broker), account -> managed.containsKey(account.name()), clock);
+        this.answers = new Answers(broker, directory, events, rules);
+        this.executor = new ThreadPoolExecutor(
+                1,
+                1,
+                1,
+                TimeUnit.MINUTES,
+                new ArrayBlockingQueue<>(MAX_WAITING),
+                Thread.ofPlatform().daemon().name("penstock-management").factory());
+        executor.allowCoreThreadTimeOut(true);
+    }
+
+    /** Serves every account that has a management key; the broker must have a system account. */
+    public static void start(
+            Broker broker,
+            AccountDirectory directory,
+            UserRules rules,
+            InstantSource clock,
+            ScheduledExecutorService timer) {
+        ManagementServices services = new ManagementServices(broker, directory, rules, clock);
+        var _ = services.system.subscribe(QUESTION + "*.*", null, services::asked);
+        var _ = services.system.subscribe(services.answerPrefix + "*.>", null, services::answered);
+        directory.all().forEach(services::serve);
+        directory.addListener((account, _) -> services.serve(account));
+        broker.addEvents(services.events);
+        var _ = timer.scheduleWithFixedDelay(services::trim, TRIM_SECONDS, TRIM_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void serve(LoadedAccount loaded) {
+        Account account = loaded.account();
+        boolean hasKey = loaded.claims().signingKeys().stream()
+                .anyMatch(key -> key.scope() != null
+                        && Management.ROLE.equals(key.scope().role()));
+        if (hasKey && !account.equals(managed.put(account.name(), account))) {
+            var _ = account.subscribeLocal(ASK + "*", null, message -> ask(account, message));
+        }
+    }
+
+    private void trim() {
+        managed.values().removeIf(account -> !account.equals(broker.accounts().find(account.name())));
+        events.trim();
+    }
+
+    private int ask(Account account, RoutedMessage message) {
+        Connection asker = message.connection();
+        String inbox = message.reply();
+        if (asker == null || !asker.identity().management() || !account.equals(asker.account()) || inbox == null) {
+            return 0;
+        }
+        String operation = message.subject().substring(ASK.length());
+        byte[] body = message.payload();
+        if (operation.equals(Answers.ACCESS)) {
+            return later(() -> answer(account.name(), operation, body, account, inbox));
+        }
+        String reply = answerPrefix + account.name() + "." + inbox;
+        return later(() -> publish(system, QUESTION + account.name() + "." + operation, reply, body));
+    }
+
+    private int asked(RoutedMessage message) {
+        String[] names = message.subject().substring(QUESTION.length()).split("\\.", 2);
+        String reply = message.reply();
+        byte[] body = message.payload();
+        return reply == null ? 0 : later(() -> answer(names[0], names[1], body, system, reply));
+    }
+
+    private void answer(String about, String operation, byte[] body, Account in, String reply) {
+        try {
+            String answer =
+                    answers.to(about, operation, Reader.MAPPER.readTree(body)).toString();
+            publish(in, reply, null, answer.getBytes(StandardCharsets.UTF_8));
+        } catch (IOException | RuntimeException e) {
+            LOG.warn("the control plane's question {} about account {} failed", operation, about, e);
+        }
+    }
+
+    private int answered(RoutedMessage message) {
+        String[] target = message.subject().substring(answerPrefix.length()).split("\\.", 2);
+        Account account = managed.get(target[0]);
+        if (account == null || !target[1].startsWith(Management.INBOX_PREFIX)) {
+            return 0;
+        }
+        byte[] body = message.payload();
+        return later(() -> publish(account, target[1], null, body));
+    }
+
+    /** The number of receivers: none when too much waits. */
+    private int later(Runnable task) {
+        try {
+            executor.execute(task);
+            return 1;
+        } catch (RejectedExecutionException _) {
+            return 0;
+        }
+    }
+
+    private static void publish(Account account, String subject, String reply, byte[] body) {
+        InternalClient client = account.internalClient(ConnectionKind.SYSTEM);
+        client.publish(subject, reply, NO_HEADERS, body);
+        client.flush();
+    }
+}
