@@ -8,6 +8,8 @@ import io.penstock.broker.Broker;
 import io.penstock.broker.resolver.AccountDirectory;
 import io.penstock.broker.resolver.LoadedAccount;
 import io.penstock.protocol.Subjects;
+import java.time.Instant;
+import java.util.function.Function;
 
 /** This node's answer to one question about one account. */
 final class Answers {
@@ -18,8 +20,11 @@ final class Answers {
     private final AccountDirectory directory;
     private final RecentEvents events;
     private final UserRules rules;
+    private final Function<String, Instant> countedSince;
 
-    Answers(Broker broker, AccountDirectory directory, RecentEvents events, UserRules rules) {
+    /** @param countedSince when this node began to count an account's traffic */
+    Answers(Broker broker, AccountDirectory directory, RecentEvents events, UserRules rules, Function<String, Instant> countedSince) {
+        this.countedSince = countedSince;
         this.broker = broker;
         this.directory = directory;
         this.events = events;
@@ -51,7 +56,7 @@ final class Answers {
             case "GET" -> open(loaded).detail(question);
             case "KICK" -> open(loaded).kick(question);
             case "USERS" -> open(loaded).users();
-            case "TRAFFIC" -> open(loaded).traffic();
+            case "TRAFFIC" -> open(loaded).traffic().put("since", countedSince.apply(loaded.key()).toString());
             case "EVENTS" -> events.list(loaded.key(), question);
             case ACCESS -> access(loaded, question);
             default -> JsonNodeFactory.instance.objectNode().put("error", "unknown operation " + operation);

@@ -12,6 +12,7 @@ import io.penstock.broker.resolver.AccountDirectory;
 import io.penstock.broker.resolver.LoadedAccount;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -40,13 +41,17 @@ public final class ManagementServices {
 
     private final Broker broker;
     private final Account system;
+    private final InstantSource clock;
     private final String answerPrefix;
     private final RecentEvents events;
     private final Answers answers;
     private final ThreadPoolExecutor executor;
 
     /** The accounts that have a management key, by name. */
-    private final Map<String, Account> managed = new ConcurrentHashMap<>();
+    private final Map<String, Served> managed = new ConcurrentHashMap<>();
+
+    /** @param since when this node began to count the account's traffic */
+    private record Served(Account account, Instant since) {}
 
     /** Made when first needed, because a mapper costs start-up time. */
     private static final class Reader {
@@ -59,7 +64,8 @@ public final class ManagementServices {
         this.answerPrefix = ANSWER + broker.identity().id() + ".";
         this.events =
                 new RecentEvents(OpenConnections.prefix(broker), account -> managed.containsKey(account.name()), clock);
-        this.answers = new Answers(broker, directory, events, rules);
+        this.answers = new Answers(broker, directory, events, rules, this::since);
+        this.clock = clock;
         this.executor = new ThreadPoolExecutor(
                 1,
                 1,
@@ -91,13 +97,20 @@ public final class ManagementServices {
         boolean hasKey = loaded.claims().signingKeys().stream()
                 .anyMatch(key -> key.scope() != null
                         && Management.ROLE.equals(key.scope().role()));
-        if (hasKey && !account.equals(managed.put(account.name(), account))) {
+        Served known = managed.get(account.name());
+        if (hasKey && (known == null || !known.account().equals(account))) {
+            managed.put(account.name(), new Served(account, clock.instant()));
             var _ = account.subscribeLocal(ASK + "*", null, message -> ask(account, message));
         }
     }
 
+    private Instant since(String account) {
+        Served served = managed.get(account);
+        return served == null ? clock.instant() : served.since();
+    }
+
     private void trim() {
-        managed.values().removeIf(account -> !account.equals(broker.accounts().find(account.name())));
+        managed.values().removeIf(served -> !served.account().equals(broker.accounts().find(served.account().name())));
         events.trim();
     }
 
@@ -135,12 +148,12 @@ public final class ManagementServices {
 
     private int answered(RoutedMessage message) {
         String[] target = message.subject().substring(answerPrefix.length()).split("\\.", 2);
-        Account account = managed.get(target[0]);
-        if (account == null || !target[1].startsWith(Management.INBOX_PREFIX)) {
+        Served served = managed.get(target[0]);
+        if (served == null || !target[1].startsWith(Management.INBOX_PREFIX)) {
             return 0;
         }
         byte[] body = message.payload();
-        return later(() -> publish(account, target[1], null, body));
+        return later(() -> publish(served.account(), target[1], null, body));
     }
 
     /** The number of receivers: none when too much waits. */
