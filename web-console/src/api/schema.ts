@@ -752,6 +752,81 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/accounts/{account}/connections": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the clients and leaf links on all nodes */
+        get: operations["listConnections"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/connections/{connection}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read a connection with its subscriptions */
+        get: operations["getConnection"];
+        put?: never;
+        post?: never;
+        /**
+         * Close a connection
+         * @description The client can connect again while its credential is valid.
+         */
+        delete: operations["kickConnection"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/connection-events": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List recent disconnects and refusals, newest first
+         * @description Each node keeps up to 100 of each type for 24 hours, in memory.
+         */
+        get: operations["listConnectionEvents"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/users/{user}/access": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Ask whether a user may publish or subscribe */
+        get: operations["checkAccess"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/accounts/{account}/streams/{stream}/consumers": {
         parameters: {
             query?: never;
@@ -1220,6 +1295,100 @@ export interface paths {
          * @description A dry run has the same answer and changes nothing.
          */
         post: operations["discardDeadLetters"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/edge-sites": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List edge sites */
+        get: operations["listEdgeSites"];
+        put?: never;
+        /**
+         * Create an edge site and its user
+         * @description Get its credential from `/v1/users/{user_id}/actions/issue`. An account has as many sites as its limit `leaf_nodes`.
+         */
+        post: operations["createEdgeSite"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/edge-site-statuses": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the state of edge sites */
+        get: operations["listEdgeSiteStatuses"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/edge-sites/{site}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read an edge site with its configuration */
+        get: operations["getEdgeSite"];
+        put?: never;
+        post?: never;
+        /** Delete an edge site and revoke its credentials */
+        delete: operations["deleteEdgeSite"];
+        options?: never;
+        head?: never;
+        /** Change an edge site */
+        patch: operations["updateEdgeSite"];
+        trace?: never;
+    };
+    "/v1/edge-sites/{site}/status": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read the state, round trip, reconnects and lag of an edge site */
+        get: operations["getEdgeSiteStatus"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/edge-sites/{site}/actions/collect": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Collect an edge stream into a stream here
+         * @description Adds the edge stream to the site, and a source to the stream here, which is created if need be.
+         */
+        post: operations["collectEdgeStream"];
         delete?: never;
         options?: never;
         head?: never;
@@ -4419,6 +4588,152 @@ export interface components {
             /** Format: int64 */
             bytes_per_second: number;
         };
+        ConnectionCredential: {
+            /** @example usr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            user_id: string | null;
+            /** @description The name in the JWT. */
+            user_name: string;
+            /** @example iss_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            issuance_id: string | null;
+            public_key: string;
+        };
+        Connection: {
+            id: string;
+            /** @enum {string} */
+            kind: "client" | "websocket" | "leaf";
+            credential: components["schemas"]["ConnectionCredential"];
+            /** @description What the client or leaf server calls itself. */
+            name: string | null;
+            language: string | null;
+            version: string | null;
+            ip: string;
+            port: number;
+            /** @description Null without TLS. */
+            tls_version: string | null;
+            node: string;
+            cluster: string | null;
+            /** Format: date-time */
+            connected_at: string;
+            /** Format: date-time */
+            last_active_at: string;
+            /**
+             * Format: duration-go
+             * @description Round trip of the last ping; null before the first.
+             */
+            rtt: string | null;
+            /** Format: int64 */
+            subscriptions: number;
+            /**
+             * Format: int64
+             * @description Output that waits for the client to read.
+             */
+            pending_bytes: number;
+            /**
+             * Format: uint64
+             * @description Published by the client.
+             */
+            in_messages: string;
+            /** Format: int64 */
+            in_bytes: number;
+            /**
+             * Format: uint64
+             * @description Delivered to the client.
+             */
+            out_messages: string;
+            /** Format: int64 */
+            out_bytes: number;
+        };
+        ConnectionPage: {
+            data: components["schemas"]["Connection"][];
+            page: components["schemas"]["Page"];
+            /**
+             * Format: int64
+             * @description How many match the filters.
+             */
+            total: number;
+            /** @description Nodes and regions that did not answer; what they hold is left out. */
+            missing: string[];
+        };
+        ConnectionDetail: {
+            connection: components["schemas"]["Connection"];
+            /** @description At most 500. */
+            subscriptions: {
+                subject: string;
+                queue: string | null;
+                /** Format: uint64 */
+                delivered: string;
+            }[];
+            /** @description The last 16 consumers that it began to pull from. */
+            consumers: {
+                stream: string;
+                consumer: string;
+            }[];
+        };
+        ConnectionEvent: {
+            id: string;
+            /** @enum {string} */
+            type: "login" | "permission" | "limit" | "slow_consumer" | "disconnect";
+            /** @description The broker's words. */
+            reason: string;
+            /** @enum {string} */
+            kind: "client" | "websocket" | "leaf";
+            credential: components["schemas"]["ConnectionCredential"];
+            name: string | null;
+            ip: string;
+            node: string;
+            /**
+             * Format: int64
+             * @description How often it happened to this credential, name and address on this node.
+             */
+            count: number;
+            /** Format: date-time */
+            first_at: string;
+            /** Format: date-time */
+            last_at: string;
+        };
+        ConnectionEventPage: {
+            data: components["schemas"]["ConnectionEvent"][];
+            page: components["schemas"]["Page"];
+            /**
+             * Format: int64
+             * @description How many match the filters.
+             */
+            total: number;
+            /** @description Nodes and regions that did not answer; what they hold is left out. */
+            missing: string[];
+        };
+        AccessRule: {
+            /** @description The entry as it is in force. */
+            subject: string;
+            /** @description The entry before its functions were filled in. */
+            template: string;
+            /** @enum {string} */
+            source: "signing_key_group" | "preset" | "default_permissions" | "service";
+        };
+        AccessCheck: {
+            allowed: boolean;
+            /** @enum {string} */
+            reason: "allow_rule" | "no_allow_list" | "deny_rule" | "not_in_allow_list" | "other_queue" | "reserved" | "restricted" | "login_refused";
+            rule: components["schemas"]["AccessRule"] | null;
+            /** @description The cause of `restricted` and `login_refused`. */
+            detail: string | null;
+            /** @description The subject that was judged, if a mapping changes it. */
+            mapped_to: string | null;
+            /** @description Deny entries whose messages an allowed wildcard subscription does not get. */
+            withheld: string[];
+            /** @description A refused subject is still allowed as the reply to a received request. */
+            replies_allowed: boolean;
+            /** @example skg_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            signing_key_group_id: string;
+            signing_key_group_name: string;
+            /**
+             * @description Whether the user can log in now. Without a valid JWT the answer is for its next one.
+             * @enum {string}
+             */
+            credential: "valid" | "none" | "disabled";
+            /** @description A change of the group has not reached the broker yet. */
+            syncing: boolean;
+        };
         /** @description 1 to 255 bytes of UTF-8 without white space and without . * > / \. Percent-encoded in a path; cannot be changed later. */
         ConsumerName: string;
         /**
@@ -5182,6 +5497,124 @@ export interface components {
              * @description One call looks at 1000 messages. Unless this is null, call again with it as `start_seq`.
              */
             next_seq: string | null;
+        };
+        EdgeStream: {
+            /** @example SENSORS */
+            name: string;
+            /** @description Each begins with a literal word. */
+            subjects: string[];
+        };
+        EdgeSite: {
+            /** @example edge_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            id: string;
+            /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            account_id: string;
+            /** @description Any text on one line, unique in the account. */
+            name: string;
+            /**
+             * @description The JetStream domain of the site's server.
+             * @example shop-1
+             */
+            domain: string;
+            /** @description `external.api` of a source or mirror that copies from the site. */
+            api_prefix: string;
+            /** @description The region that the site dials; null is the account's home region. */
+            region: string | null;
+            /**
+             * @description The user that the site logs in as.
+             * @example usr_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            user_id: string;
+            /** @example skg_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            signing_key_group_id: string;
+            /**
+             * Format: date-time
+             * @description Null while the site has no valid credential.
+             */
+            credential_expires_at: string | null;
+            /** @description Streams on the site's server. The configuration keeps their subjects off the link. */
+            edge_streams: components["schemas"]["EdgeStream"][];
+            /** @description Empty when the service takes no leaf connections. */
+            leaf_urls: string[];
+            /** @description A nats-server configuration, to be saved as `<domain>.conf` beside `<domain>.creds`. It holds no secret. */
+            configuration: string;
+            /** @description For each edge stream, the command that creates it at the site. */
+            commands: string[];
+            /** Format: date-time */
+            created_at: string;
+            /** Format: date-time */
+            updated_at: string;
+            etag: components["schemas"]["ETag"];
+        };
+        EdgeSitePage: {
+            data: components["schemas"]["EdgeSite"][];
+            page: components["schemas"]["Page"];
+        };
+        EdgeSiteCreate: {
+            /** @description Any text on one line, unique in the account. */
+            name: string;
+            /**
+             * @description Made from the name when left out. It cannot be changed.
+             * @example shop-1
+             */
+            domain?: string;
+            /** @description The region that the site dials; null is the account's home region. */
+            region?: string | null;
+            /**
+             * @description A group that allows only leaf connections. Left out: the account's group `edge-sites`, which starts with the permissions of `default`.
+             * @example skg_01J9ZQ4T7YJ3M5X8R2B6C0D1EF
+             */
+            signing_key_group_id?: string;
+            /** @description Streams on the site's server. The configuration keeps their subjects off the link. */
+            edge_streams?: components["schemas"]["EdgeStream"][];
+        };
+        EdgeSitePatch: {
+            /** @description Any text on one line, unique in the account. */
+            name?: string;
+            /** @description The region that the site dials; null is the account's home region. */
+            region?: string | null;
+            /** @description Streams on the site's server. The configuration keeps their subjects off the link. */
+            edge_streams?: components["schemas"]["EdgeStream"][] | null;
+        };
+        CollectRequest: {
+            /** @description The stream at the site. */
+            edge_stream: string;
+            /** @description Its subjects; may be left out for an edge stream that the site has. */
+            subjects?: string[];
+            /** @description The stream here; by default of the same name. */
+            stream?: string;
+        };
+        EdgeCollection: {
+            stream: string;
+            edge_stream: string;
+            status: components["schemas"]["SourceStatus"] | null;
+        };
+        EdgeSiteStatus: {
+            /** @example edge_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
+            site_id: string;
+            /**
+             * @description `unknown` when no link is seen and a node did not answer.
+             * @enum {string}
+             */
+            state: "connected" | "disconnected" | "never_connected" | "unknown";
+            /** @description The open links, newest first. */
+            links: components["schemas"]["Connection"][];
+            /** @description The domain that the newest link named. */
+            reported_domain: string | null;
+            /** @description In the last 24 hours; at most 100. */
+            reconnects: number;
+            /** Format: date-time */
+            last_disconnected_at: string | null;
+            last_disconnect_reason: string | null;
+            last_refusal: components["schemas"]["ConnectionEvent"] | null;
+            /** @description Null without `streams:read`, or when the streams cannot be listed. */
+            collections: components["schemas"]["EdgeCollection"][] | null;
+            /** @description Nodes and regions that did not answer; what they hold is left out. */
+            missing: string[];
+        };
+        EdgeSiteStatusPage: {
+            data: components["schemas"]["EdgeSiteStatus"][];
+            page: components["schemas"]["Page"];
         };
         /** @description What users of the group may do. Subject lists left empty allow everything in the account; `$SYS` requests are refused but for the information of the client itself and the connections of its account. */
         ScopeTemplate: {
@@ -7371,6 +7804,8 @@ export interface components {
         IncludeStatus: boolean;
         Subject: string;
         StreamShare: string;
+        Connection: string;
+        EdgeSite: string;
     };
     requestBodies: never;
     headers: never;
@@ -8981,6 +9416,180 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    listConnections: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+                /** @description A leading `-` sorts descending. */
+                sort?: "connected_at" | "-connected_at" | "last_active_at" | "-last_active_at" | "name" | "-name" | "user" | "-user" | "rtt" | "-rtt" | "subscriptions" | "-subscriptions" | "pending_bytes" | "-pending_bytes" | "in_messages" | "-in_messages" | "in_bytes" | "-in_bytes" | "out_messages" | "-out_messages" | "out_bytes" | "-out_bytes";
+                /** @description A part of the client's name, user, address, language, version or id, in any case. */
+                "filter[text]"?: string;
+                /** @description Only those of this user. */
+                "filter[user]"?: string;
+                /** @description Only those of this JWT's key. */
+                "filter[issuance]"?: string;
+                /** @description Only those on this node. */
+                "filter[node]"?: string;
+                /** @description Only this kind. */
+                "filter[kind]"?: "client" | "websocket" | "leaf";
+                /** @description Only those with a subscription that overlaps this subject. */
+                "filter[subject]"?: string;
+                /** @description Only those that have pulled from `STREAM/CONSUMER`. */
+                "filter[consumer]"?: string;
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ConnectionPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getConnection: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                connection: components["parameters"]["Connection"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ConnectionDetail"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    kickConnection: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                connection: components["parameters"]["Connection"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listConnectionEvents: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+                /** @description `refusal` is every type but `disconnect`. */
+                "filter[type]"?: "refusal" | "login" | "permission" | "limit" | "slow_consumer" | "disconnect";
+                /** @description A part of the reason, user, client's name or address, in any case. */
+                "filter[text]"?: string;
+                /** @description Only those of this user. */
+                "filter[user]"?: string;
+                /** @description Only those of this JWT's key. */
+                "filter[issuance]"?: string;
+                /** @description Only those on this node. */
+                "filter[node]"?: string;
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ConnectionEventPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    checkAccess: {
+        parameters: {
+            query: {
+                /** @description What the user would do. */
+                action: "publish" | "subscribe";
+                /** @description With wildcards only for `subscribe`. */
+                subject: string;
+                /** @description The queue group of a subscription. */
+                queue?: string;
+            };
+            header?: never;
+            path: {
+                user: components["parameters"]["User"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AccessCheck"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     listConsumers: {
         parameters: {
             query?: {
@@ -10185,6 +10794,273 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["DiscardResult"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listEdgeSites: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+                /** @description Only the one of this name. */
+                "filter[name]"?: components["parameters"]["FilterName"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["EdgeSitePage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createEdgeSite: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["EdgeSiteCreate"];
+            };
+        };
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["EdgeSite"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listEdgeSiteStatuses: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["EdgeSiteStatusPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getEdgeSite: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                site: components["parameters"]["EdgeSite"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["EdgeSite"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteEdgeSite: {
+        parameters: {
+            query?: {
+                /** @description Also takes the site's sources from the streams that collect from it. Needs `streams:write`. */
+                remove_sources?: boolean;
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                site: components["parameters"]["EdgeSite"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    updateEdgeSite: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                site: components["parameters"]["EdgeSite"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/merge-patch+json": components["schemas"]["EdgeSitePatch"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["EdgeSite"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getEdgeSiteStatus: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                site: components["parameters"]["EdgeSite"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["EdgeSiteStatus"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    collectEdgeStream: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                site: components["parameters"]["EdgeSite"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["CollectRequest"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["EdgeSite"] | components["schemas"]["DryRun"];
                 };
             };
             default: components["responses"]["Problem"];

@@ -196,7 +196,7 @@ public class GroupResource {
         row.description = patch.description() == null ? row.description : patch.description();
         row.template = patch.template() == null
                 ? row.template
-                : factory.write(patch.template().withDefaults());
+                : factory.write(patch.template().orPresetsOf(before.template()).withDefaults());
         Outcome<CredentialViews.SigningKeyGroup> outcome = Outcome.changed(before, views.group(row));
         if (dryRuns.view(outcome).changes().isEmpty()) {
             return outcome;

@@ -27,6 +27,9 @@ public class IssuanceEntity extends TenantEntity {
 
     public String jti;
 
+    /** The user's tags at the time, with line ends between; null for a JWT of an earlier release. */
+    public String tags;
+
     /** pending, issued, revoked or failed; what is past its end shows as expired. */
     public String state;
 

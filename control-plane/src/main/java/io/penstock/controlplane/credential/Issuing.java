@@ -135,6 +135,7 @@ public class Issuing {
         row.userId = user.id;
         row.userName = user.name;
         row.groupId = user.groupId;
+        row.tags = user.tags;
         row.state = "pending";
         row.channel = channel(scope.principal());
         row.issuedBy = scope.principal().label();

@@ -24,6 +24,10 @@ public class UserEntity extends TenantEntity {
 
     public boolean disabled;
 
+    /** Whether an edge site logs in as this user. */
+    @Column(name = "edge_site", updatable = false)
+    public boolean edgeSite;
+
     /** Life of a JWT when an issue does not say; null for the default. */
     @Column(name = "jwt_ttl")
     public String jwtTtl;

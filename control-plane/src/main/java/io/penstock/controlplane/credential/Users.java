@@ -10,6 +10,8 @@ import io.penstock.controlplane.audit.Audit;
 import io.penstock.controlplane.command.Outcome;
 import io.penstock.controlplane.group.GroupEntity;
 import io.penstock.controlplane.group.GroupRepository;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Locator;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.web.Etags;
@@ -60,6 +62,10 @@ public class Users {
             String name, String groupId, Boolean disabled, String jwtTtl, List<String> tags, JsonNode rateLimits) {}
 
     UserEntity create(Scope scope, String accountId, Settings settings) {
+        return create(scope, accountId, settings, false);
+    }
+
+    UserEntity create(Scope scope, String accountId, Settings settings, boolean edgeSite) {
         accounts.get(scope, accountId);
         GroupEntity group = groups.ofAccount(scope, accountId, settings.groupId());
         Issuing.ttl(settings.jwtTtl());
@@ -70,6 +76,7 @@ public class Users {
         user.groupId = group.id;
         user.name = settings.name();
         user.state = "active";
+        user.edgeSite = edgeSite;
         user.disabled = settings.disabled() != null && settings.disabled();
         user.jwtTtl = settings.jwtTtl();
         user.tags = settings.tags() == null ? "" : UserTags.write(settings.tags());
@@ -153,6 +160,10 @@ public class Users {
     Outcome<CredentialViews.User> delete(Scope scope, String id, String ifMatch) {
         UserEntity row = users.get(scope, id);
         Etags.require(ifMatch, Etags.ofVersion(row.version));
+        if (row.edgeSite) {
+            throw ProblemException.of(
+                    ErrorCode.HAS_DEPENDENTS, "An edge site logs in as this user. Delete the site instead.");
+        }
         CredentialViews.User before = views.user(row);
         long open = issuances.open(id).size();
         Outcome<CredentialViews.User> outcome = Outcome.deleted(before);

@@ -46,6 +46,7 @@ public class QuickProfile implements QuarkusTestProfile {
                 TestingUserDirectory.class,
                 TestingAccountService.class,
                 TestingBroker.class,
+                TestingNodeQuestions.class,
                 TestingBilling.class);
     }
 

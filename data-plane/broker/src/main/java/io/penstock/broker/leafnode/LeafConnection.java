@@ -179,6 +179,9 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
     /** Logs an error, sends it and closes; on the loop. */
     void fail(ClosedReason reason, String error) {
         LOG.error("{} - {}", label(), error);
+        if (login.account() != null) {
+            context.clients().clients().refused(login.account(), this, error);
+        }
         session.handshake.onError(error);
         close(reason, error);
     }

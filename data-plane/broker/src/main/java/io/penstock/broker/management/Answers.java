@@ -23,7 +23,12 @@ final class Answers {
     private final Function<String, Instant> countedSince;
 
     /** @param countedSince when this node began to count an account's traffic */
-    Answers(Broker broker, AccountDirectory directory, RecentEvents events, UserRules rules, Function<String, Instant> countedSince) {
+    Answers(
+            Broker broker,
+            AccountDirectory directory,
+            RecentEvents events,
+            UserRules rules,
+            Function<String, Instant> countedSince) {
         this.countedSince = countedSince;
         this.broker = broker;
         this.directory = directory;
@@ -31,7 +36,7 @@ final class Answers {
         this.rules = rules;
     }
 
-    /** The answer names the nodes that answer too, so that the asker knows when it has all. */
+    /** The answer names the nodes and regions that answer too, so that the asker knows when it has all. */
     ObjectNode to(String accountName, String operation, JsonNode question) {
         ObjectNode answer = JsonNodeFactory.instance
                 .objectNode()
@@ -41,6 +46,7 @@ final class Answers {
         ArrayNode peers = answer.putArray("peers");
         if (!operation.equals(ACCESS)) {
             broker.cluster().nodes().keySet().forEach(peers::add);
+            broker.regions().others().forEach(answer.putObject("regions")::put);
         }
         LoadedAccount account = directory.find(accountName);
         String node = question.path("node").textValue();
@@ -56,7 +62,10 @@ final class Answers {
             case "GET" -> open(loaded).detail(question);
             case "KICK" -> open(loaded).kick(question);
             case "USERS" -> open(loaded).users();
-            case "TRAFFIC" -> open(loaded).traffic().put("since", countedSince.apply(loaded.key()).toString());
+            case "TRAFFIC" ->
+                open(loaded)
+                        .traffic()
+                        .put("since", countedSince.apply(loaded.key()).toString());
             case "EVENTS" -> events.list(loaded.key(), question);
             case ACCESS -> access(loaded, question);
             default -> JsonNodeFactory.instance.objectNode().put("error", "unknown operation " + operation);

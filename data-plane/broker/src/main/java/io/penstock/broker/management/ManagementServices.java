@@ -110,7 +110,9 @@ public final class ManagementServices {
     }
 
     private void trim() {
-        managed.values().removeIf(served -> !served.account().equals(broker.accounts().find(served.account().name())));
+        managed.values()
+                .removeIf(served -> !served.account()
+                        .equals(broker.accounts().find(served.account().name())));
         events.trim();
     }
 

@@ -1,0 +1,63 @@
+package io.penstock.controlplane.testing;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.connection.NodeQuestions;
+import io.quarkus.arc.Unremovable;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.inject.Alternative;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** One node on which an account has at most one connection. It applies no filter, and allows everything. */
+@Alternative
+@Unremovable
+@ApplicationScoped
+public class TestingNodeQuestions implements NodeQuestions {
+    public static final String CONNECTION = "node1-1";
+
+    private final Map<String, ObjectNode> open = new ConcurrentHashMap<>();
+
+    /** Connects a client or leaf link, which replaces the account's earlier one. */
+    public void connect(String accountId, String id, String kind, String userKey, String name) {
+        String now = Instant.now().toString();
+        open.put(
+                accountId,
+                JsonNodeFactory.instance
+                        .objectNode()
+                        .put("id", id)
+                        .put("key", id)
+                        .put("kind", kind)
+                        .put("user_key", userKey)
+                        .put("name", name)
+                        .put("connected_at", now)
+                        .put("last_active_at", now)
+                        .put("in_messages", 0)
+                        .put("out_messages", 0));
+    }
+
+    public void disconnect(String accountId) {
+        open.remove(accountId);
+    }
+
+    @Override
+    public Answers ask(String accountId, Operation operation, ObjectNode question) {
+        ObjectNode row = open.get(accountId);
+        boolean named = row != null && row.path("id").equals(question.path("id"));
+        ObjectNode empty = JsonNodeFactory.instance.objectNode();
+        ObjectNode data = switch (operation) {
+            case GET -> named ? row : null;
+            case KICK -> named ? open.remove(accountId) : null;
+            case LIST ->
+                row == null
+                        ? empty
+                        : empty.put("total", 1).set("rows", empty.arrayNode().add(row));
+            case ACCESS -> empty.put("allowed", true).put("reason", "no_allow_list");
+            case TRAFFIC -> empty.put("since", Instant.EPOCH.toString());
+            case USERS, EVENTS -> empty;
+        };
+        return new Answers(data == null ? List.of() : List.of(new Part("NODE1", "n1", "", data)), List.of());
+    }
+}
