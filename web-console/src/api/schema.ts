@@ -1576,6 +1576,46 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/accounts/{account}/kv/{bucket}/history": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List the revisions of a key
+         * @description Newest first, with the markers of deletions. `page[size]` at most 64.
+         */
+        get: operations["listKvHistory"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/kv/{bucket}/watch": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Watch keys
+         * @description The answer is a line of JSON four times a second. The last line has `end`. Payloads are cut at 4,096 bytes. A revision that is overwritten between two lines, beyond the bucket's history, counts as `removed`.
+         */
+        get: operations["watchKvBucket"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/accounts/{account}/streams/{stream}/messages": {
         parameters: {
             query?: never;
@@ -1584,10 +1624,50 @@ export interface paths {
             cookie?: never;
         };
         /**
-         * Browse messages
-         * @description Reads one message at a time by sequence; makes no consumer and changes nothing, on work queues too. Without `start_seq` and `last`: from the first message. `page[size]` at most 100.
+         * Browse and search messages
+         * @description Makes no consumer and changes nothing, on work queues too. Without `start_seq`, `start_time` and `last`: from the first message. `page[size]` at most 100. A search answers after about a second, so a page may be short or empty; it has ended when `page.next` is null.
          */
         get: operations["listMessages"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/messages/export": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Export messages
+         * @description One part of an export, oldest first: at most 10,000 messages, about 4 MiB or 5 s. Pass `Export-Next` as `page[after]` and append the parts. The export ends at the message that was last when it began. Each part is audited.
+         */
+        get: operations["exportMessages"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/messages/tail": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Tail a stream
+         * @description The answer is a line of JSON four times a second. The last line has `end`. Payloads are cut at 4,096 bytes. Makes no consumer.
+         */
+        get: operations["tailStream"];
         put?: never;
         post?: never;
         delete?: never;
@@ -1612,6 +1692,66 @@ export interface paths {
         post?: never;
         /** Delete one message */
         delete: operations["deleteMessage"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/messages": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Publish a message
+         * @description On any subject but those of the broker (`$JS`, `$SYS`, `_INBOX` and the like). Waits for the acknowledgement when a stream takes the subject.
+         */
+        post: operations["publishMessage"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/messages/actions/request": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Send a request
+         * @description Publishes and waits for the first reply. Needs `messages:read` too.
+         */
+        post: operations["sendRequest"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/messages/tail": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Tail a subject
+         * @description The answer is a line of JSON four times a second. The last line has `end`. Payloads are cut at 4,096 bytes. Leaves out the broker's own subjects, replies and the deliveries of consumers.
+         */
+        get: operations["tailSubject"];
+        put?: never;
+        post?: never;
+        delete?: never;
         options?: never;
         head?: never;
         patch?: never;
@@ -1701,6 +1841,30 @@ export interface paths {
         post?: never;
         /** Delete an object */
         delete: operations["deleteObject"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/objects/{bucket}/contents/{item}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Download an object
+         * @description Streamed, and verified against the stored size and digest. A damaged object gets 409, or the connection is cut before `Content-Length` is reached. A link to an object is followed. Audited.
+         */
+        get: operations["downloadObject"];
+        /**
+         * Upload an object
+         * @description Streamed, up to 1 GiB. Replaces an object of this name once all of it is stored. A failed upload changes nothing.
+         */
+        put: operations["uploadObject"];
+        post?: never;
+        delete?: never;
         options?: never;
         head?: never;
         patch?: never;
@@ -5789,6 +5953,8 @@ export interface components {
             etag: components["schemas"]["ETag"];
             /** @description Only with `include_status=true`. */
             status?: components["schemas"]["StreamStatus"] | null;
+            /** @description The region that stores it; null where the node has no cluster name. */
+            readonly region?: string | null;
         };
         /** @description Storage, compression aside, takes effect at once; `storage` and `mirror` are fixed later. */
         KvBucketCreate: {
@@ -5937,10 +6103,52 @@ export interface components {
         KvBucketPage: {
             data: components["schemas"]["KvBucket"][];
             page: components["schemas"]["Page"];
+            /** @description Regions that did not answer. */
+            missing_regions?: string[];
         };
         KvKeyPage: {
             data: components["schemas"]["KvKey"][];
             page: components["schemas"]["Page"];
+        };
+        KvChange: {
+            key: string;
+            /** Format: uint64 */
+            revision: string;
+            /** @enum {string} */
+            operation: "put" | "delete" | "purge" | "expire";
+            /** Format: date-time */
+            time: string;
+            /** Format: int64 */
+            size: number;
+            value: components["schemas"]["Payload"];
+        };
+        KvChangePage: {
+            data: components["schemas"]["KvChange"][];
+            page: components["schemas"]["Page"];
+        };
+        KvTail: {
+            data: components["schemas"]["KvChange"][];
+            /**
+             * Format: int64
+             * @description Since the tail began, as are the other counts.
+             */
+            shown: number;
+            /**
+             * Format: int64
+             * @description Over the rate, and so neither shown nor held against the search.
+             */
+            dropped: number;
+            /**
+             * Format: int64
+             * @description Messages of any subject that had left the stream before the tail came to them.
+             */
+            removed: number;
+            /**
+             * Format: uint64
+             * @description The last sequence accounted for; null for a subject.
+             */
+            position: string | null;
+            end: components["schemas"]["TailEnd"] | null;
         };
         Payload: {
             /** @enum {string} */
@@ -5967,6 +6175,96 @@ export interface components {
         MessagePage: {
             data: components["schemas"]["Message"][];
             page: components["schemas"]["Page"];
+            scan?: components["schemas"]["ScanProgress"];
+        };
+        ScanProgress: {
+            /**
+             * Format: int64
+             * @description Messages that this call looked at.
+             */
+            examined: number;
+            /**
+             * Format: int64
+             * @description Sequences left to look at.
+             */
+            remaining: number;
+            /**
+             * Format: int64
+             * @description Messages for which the expression was neither true nor false. They do not match.
+             */
+            failed: number;
+            first_failure: string | null;
+        };
+        LiveMessage: {
+            /**
+             * Format: uint64
+             * @description Null unless it comes from a stream.
+             */
+            seq: string | null;
+            /** Format: date-time */
+            time: string;
+            subject: string;
+            headers: {
+                [key: string]: string[];
+            };
+            /**
+             * Format: int64
+             * @description Payload bytes, whole.
+             */
+            size: number;
+            payload: components["schemas"]["Payload"];
+        };
+        MessageTail: {
+            data: components["schemas"]["LiveMessage"][];
+            /**
+             * Format: int64
+             * @description Since the tail began, as are the other counts.
+             */
+            shown: number;
+            /**
+             * Format: int64
+             * @description Over the rate, and so neither shown nor held against the search.
+             */
+            dropped: number;
+            /**
+             * Format: int64
+             * @description Messages of any subject that had left the stream before the tail came to them.
+             */
+            removed: number;
+            /**
+             * Format: uint64
+             * @description The last sequence accounted for; null for a subject.
+             */
+            position: string | null;
+            end: components["schemas"]["TailEnd"] | null;
+        };
+        TailEnd: {
+            /** @description `duration_over`, or an error code. */
+            code: string;
+            detail: string;
+        };
+        MessageSend: {
+            subject: string;
+            /** @description Names and values in ASCII. */
+            headers?: {
+                [key: string]: string[];
+            };
+            payload?: string;
+            /** @enum {string} */
+            encoding?: "utf8" | "base64";
+        };
+        PublishResult: {
+            /** @description Null when no stream acknowledged the message. */
+            stream: string | null;
+            /** Format: uint64 */
+            seq: string | null;
+            duplicate: boolean;
+        };
+        RequestResult: {
+            /** @enum {string} */
+            outcome: "replied" | "no_responders" | "timed_out";
+            elapsed: string;
+            reply: components["schemas"]["LiveMessage"] | null;
         };
         ObjectBucket: {
             /** @example acct_01J9ZQ4T7YJ3M5X8R2B6C0D1EF */
@@ -6009,6 +6307,8 @@ export interface components {
             created_at: string;
             cluster: components["schemas"]["ClusterInfo"] | null;
             etag: components["schemas"]["ETag"];
+            /** @description The region that stores it; null where the node has no cluster name. */
+            readonly region?: string | null;
         };
         ObjectBucketCreate: {
             name: components["schemas"]["BucketName"];
@@ -6092,6 +6392,8 @@ export interface components {
         ObjectBucketPage: {
             data: components["schemas"]["ObjectBucket"][];
             page: components["schemas"]["Page"];
+            /** @description Regions that did not answer. */
+            missing_regions?: string[];
         };
         ObjectItemPage: {
             data: components["schemas"]["ObjectItem"][];
@@ -7806,6 +8108,20 @@ export interface components {
         StreamShare: string;
         Connection: string;
         EdgeSite: string;
+        /** @description Only messages whose subject, headers or payload contain this, in any case. */
+        SearchText: string;
+        /** @description Only messages for which this CEL expression is true. Variables: `json`, `text`, `subject`, `headers`, `seq`, `size`, `time`. A mistake is 400 with `params.line` and `params.column`. */
+        SearchExpression: string;
+        /** @description From the first message stored at or after this time, oldest first. */
+        StartTime: string;
+        /** @description Only the last message of each subject. */
+        LastPerSubject: boolean;
+        /** @description Messages shown a second. The rest is counted in `dropped`. */
+        TailRate: number;
+        /** @description How long the tail runs, at most `5m`. */
+        TailDuration: string;
+        /** @description Begin here, such as behind the `position` of an earlier tail. Default: behind the last message. */
+        TailStart: string;
     };
     requestBodies: never;
     headers: never;
@@ -11540,6 +11856,10 @@ export interface operations {
                 "page[after]"?: components["parameters"]["PageAfter"];
                 /** @description Keys with wildcards, such as `orders.>`; default all. */
                 filter?: string;
+                /** @description Plain text that the keys begin with. A key of exactly this name comes first. */
+                prefix?: string;
+                /** @description Plain text anywhere behind the prefix, in any case. Pages may be short; go on until `page.next` is null. */
+                contains?: string;
             };
             header?: never;
             path: {
@@ -11698,6 +12018,75 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    listKvHistory: {
+        parameters: {
+            query: {
+                /** @description The key. */
+                key: string;
+                max_payload?: number;
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                bucket: components["parameters"]["Bucket"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["KvChangePage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    watchKvBucket: {
+        parameters: {
+            query?: {
+                /** @description Keys with wildcards; default all. */
+                filter?: string;
+                /** @description Begin here, such as behind the `position` of an earlier tail. Default: behind the last message. */
+                start_seq?: components["parameters"]["TailStart"];
+                /** @description Only messages whose subject, headers or payload contain this, in any case. */
+                text?: components["parameters"]["SearchText"];
+                /** @description Only messages for which this CEL expression is true. Variables: `json`, `text`, `subject`, `headers`, `seq`, `size`, `time`. A mistake is 400 with `params.line` and `params.column`. */
+                expression?: components["parameters"]["SearchExpression"];
+                /** @description Messages shown a second. The rest is counted in `dropped`. */
+                rate?: components["parameters"]["TailRate"];
+                /** @description How long the tail runs, at most `5m`. */
+                duration?: components["parameters"]["TailDuration"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                bucket: components["parameters"]["Bucket"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/x-ndjson": components["schemas"]["KvTail"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     listMessages: {
         parameters: {
             query?: {
@@ -11707,6 +12096,14 @@ export interface operations {
                 last?: number;
                 /** @description Only these subjects; wildcards allowed. */
                 subject?: string;
+                /** @description From the first message stored at or after this time, oldest first. */
+                start_time?: components["parameters"]["StartTime"];
+                /** @description Only the last message of each subject. */
+                last_per_subject?: components["parameters"]["LastPerSubject"];
+                /** @description Only messages whose subject, headers or payload contain this, in any case. */
+                text?: components["parameters"]["SearchText"];
+                /** @description Only messages for which this CEL expression is true. Variables: `json`, `text`, `subject`, `headers`, `seq`, `size`, `time`. A mistake is 400 with `params.line` and `params.column`. */
+                expression?: components["parameters"]["SearchExpression"];
                 max_payload?: number;
                 "page[size]"?: components["parameters"]["PageSize"];
                 "page[after]"?: components["parameters"]["PageAfter"];
@@ -11728,6 +12125,92 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["MessagePage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    exportMessages: {
+        parameters: {
+            query?: {
+                /** @description NDJSON has a `Message` on each line. */
+                format?: "ndjson" | "csv";
+                /** @description From this sequence, oldest first. */
+                start_seq?: string;
+                /** @description Only these subjects; wildcards allowed. */
+                subject?: string;
+                /** @description From the first message stored at or after this time, oldest first. */
+                start_time?: components["parameters"]["StartTime"];
+                /** @description Only the last message of each subject. */
+                last_per_subject?: components["parameters"]["LastPerSubject"];
+                /** @description Only messages whose subject, headers or payload contain this, in any case. */
+                text?: components["parameters"]["SearchText"];
+                /** @description Only messages for which this CEL expression is true. Variables: `json`, `text`, `subject`, `headers`, `seq`, `size`, `time`. A mistake is 400 with `params.line` and `params.column`. */
+                expression?: components["parameters"]["SearchExpression"];
+                /** @description Most messages of this part. */
+                limit?: number;
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    /** @description Messages in this part. */
+                    "Export-Messages"?: number;
+                    /** @description The cursor of the next part; absent in the last. */
+                    "Export-Next"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/x-ndjson": string;
+                    "text/csv": string;
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    tailStream: {
+        parameters: {
+            query?: {
+                /** @description Only these subjects; wildcards allowed. */
+                subject?: string;
+                /** @description Begin here, such as behind the `position` of an earlier tail. Default: behind the last message. */
+                start_seq?: components["parameters"]["TailStart"];
+                /** @description Only messages whose subject, headers or payload contain this, in any case. */
+                text?: components["parameters"]["SearchText"];
+                /** @description Only messages for which this CEL expression is true. Variables: `json`, `text`, `subject`, `headers`, `seq`, `size`, `time`. A mistake is 400 with `params.line` and `params.column`. */
+                expression?: components["parameters"]["SearchExpression"];
+                /** @description Messages shown a second. The rest is counted in `dropped`. */
+                rate?: components["parameters"]["TailRate"];
+                /** @description How long the tail runs, at most `5m`. */
+                duration?: components["parameters"]["TailDuration"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/x-ndjson": components["schemas"]["MessageTail"];
                 };
             };
             default: components["responses"]["Problem"];
@@ -11796,6 +12279,111 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    publishMessage: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["MessageSend"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["PublishResult"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    sendRequest: {
+        parameters: {
+            query?: {
+                /** @description At most `30s`. */
+                timeout?: string;
+            };
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["MessageSend"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RequestResult"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    tailSubject: {
+        parameters: {
+            query?: {
+                /** @description Wildcards allowed. */
+                subject?: string;
+                /** @description Only messages whose subject, headers or payload contain this, in any case. */
+                text?: components["parameters"]["SearchText"];
+                /** @description Only messages for which this CEL expression is true. Variables: `json`, `text`, `subject`, `headers`, `seq`, `size`, `time`. A mistake is 400 with `params.line` and `params.column`. */
+                expression?: components["parameters"]["SearchExpression"];
+                /** @description Messages shown a second. The rest is counted in `dropped`. */
+                rate?: components["parameters"]["TailRate"];
+                /** @description How long the tail runs, at most `5m`. */
+                duration?: components["parameters"]["TailDuration"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/x-ndjson": components["schemas"]["MessageTail"];
+                };
             };
             default: components["responses"]["Problem"];
         };
@@ -12112,6 +12700,79 @@ export interface operations {
                     [name: string]: unknown;
                 };
                 content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    downloadObject: {
+        parameters: {
+            query?: {
+                /** @description Takes the place of the name in the path (send `-` there), for names such as `..` that a path cannot carry. */
+                name?: string;
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                bucket: components["parameters"]["Bucket"];
+                item: components["parameters"]["Item"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    /** @description `sha-256=:<base64>:` */
+                    "Repr-Digest"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/octet-stream": string;
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    uploadObject: {
+        parameters: {
+            query?: {
+                /** @description Takes the place of the name in the path (send `-` there), for names such as `..` that a path cannot carry. */
+                name?: string;
+                /** @description Kept with the object. */
+                description?: string;
+                /** @description 409 when the object exists. */
+                create_only?: boolean;
+            };
+            header?: {
+                /** @description `sha-256=:<base64>:`. Content with another digest gets 422. */
+                "Repr-Digest"?: string;
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                bucket: components["parameters"]["Bucket"];
+                item: components["parameters"]["Item"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/octet-stream": string;
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ObjectItem"];
+                };
             };
             default: components["responses"]["Problem"];
         };

@@ -216,7 +216,7 @@ abstract class NodeChecks {
     }
 
     @Test
-    void theControlPlanesUserManagesStreamsAndWritesButSubscribesToNothing() throws Exception {
+    void theControlPlanesUserManagesStreamsWritesAndSubscribes() throws Exception {
         createAccountWithWorkers();
         List<String> errors = new CopyOnWriteArrayList<>();
         Answer credential = controlPlane.post(
@@ -232,9 +232,8 @@ abstract class NodeChecks {
                             .getSeqno())
                     .isEqualTo(1);
             management.subscribe("orders.>");
-            await().atMost(LIMIT)
-                    .untilAsserted(() -> assertThat(errors)
-                            .anyMatch(e -> e.toLowerCase(Locale.ROOT).contains("subscription to \"orders.>\"")));
+            management.flush(LIMIT);
+            assertThat(errors).isEmpty();
         }
     }
 

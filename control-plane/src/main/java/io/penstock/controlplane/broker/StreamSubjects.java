@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -43,6 +44,7 @@ public class StreamSubjects {
     /** How long a stream is listed whole before its broker is asked for pages again. */
     static final Duration ASK_AGAIN_AFTER = Duration.ofMinutes(1);
 
+    private static final int INVALID_JSON = 10025;
     private static final int LARGEST_PAGE = 10_000;
     private static final int SMALLEST_LATER_PAGE = 200;
     private static final Comparator<String> BYTE_ORDER =
@@ -57,10 +59,29 @@ public class StreamSubjects {
         this.clock = clock;
     }
 
-    /** The subjects of one stream that match {@code filter}. An empty filter matches all, and an invalid one none. */
-    public record Query(String account, String stream, String filter) {
+    /**
+     * The subjects of one stream that match {@code filter}. An empty filter matches all, and an invalid one none.
+     *
+     * @param prefix plain text that they begin with
+     * @param contains plain text that they have behind the prefix, in any case of ASCII letters; at most
+     *     {@link StreamScans#MAX_TEXT_BYTES} bytes
+     */
+    public record Query(String account, String stream, String filter, String prefix, String contains) {
         public Query {
             filter = filter.isEmpty() ? ">" : filter;
+        }
+
+        public Query(String account, String stream, String filter) {
+            this(account, stream, filter, "", "");
+        }
+
+        /** For what an older broker lists without knowing the prefix or the text. */
+        private boolean takes(Subject subject) {
+            return subject.name().startsWith(prefix)
+                    && subject.name()
+                            .substring(prefix.length())
+                            .toLowerCase(Locale.ROOT)
+                            .contains(contains.toLowerCase(Locale.ROOT));
         }
     }
 
@@ -95,7 +116,8 @@ public class StreamSubjects {
                 found.ifPresent(rows::add);
             }
             position = page.next();
-            if (position == null) {
+            // A search shows what it has found before it goes through the rest.
+            if (position == null || (!query.contains().isEmpty() && !rows.isEmpty())) {
                 break;
             }
         }
@@ -159,13 +181,33 @@ public class StreamSubjects {
         if (after != null) {
             request.put("after", after);
         }
-        JsonNode answer = jetStream.call(query.account(), "STREAM.SUBJECTS." + query.stream(), request);
+        if (!query.prefix().isEmpty()) {
+            request.put("prefix", query.prefix());
+        }
+        JsonNode answer = query.contains().isEmpty() ? ask(query, request) : search(query, request);
         List<Subject> subjects = answer.path("subjects")
                 .valueStream()
                 .map(entry -> new Subject(
                         entry.path("subject").asText(), entry.path("messages").asLong()))
+                .filter(query::takes)
                 .toList();
         return new Page<>(subjects, answer.path("next").textValue());
+    }
+
+    private JsonNode search(Query query, ObjectNode request) {
+        try {
+            return ask(query, request.deepCopy().put("contains", query.contains()));
+        } catch (ProblemException refused) {
+            // A broker of the previous release does not know the field.
+            if (!Integer.valueOf(INVALID_JSON).equals(refused.params().get("err_code"))) {
+                throw refused;
+            }
+            return ask(query, request.put("limit", LARGEST_PAGE));
+        }
+    }
+
+    private JsonNode ask(Query query, ObjectNode request) {
+        return jetStream.call(query.account(), "STREAM.SUBJECTS." + query.stream(), request);
     }
 
     private Page<Subject> readWhole(Query query, String after) {
@@ -185,6 +227,7 @@ public class StreamSubjects {
                 .propertyStream()
                 .filter(entry -> after == null || BYTE_ORDER.compare(entry.getKey(), after) > 0)
                 .map(entry -> new Subject(entry.getKey(), entry.getValue().asLong()))
+                .filter(query::takes)
                 .sorted(Comparator.comparing(Subject::name, BYTE_ORDER))
                 .toList();
         return new Page<>(subjects, null);

@@ -32,7 +32,7 @@ public class ServerSideTokens implements TokenStateManager {
     private static final String RENEWED = "refresh_token_grant_response";
 
     /** The id that a request came with. */
-    private static final String SESSION_ID = ServerSideTokens.class.getName();
+    static final String SESSION_ID = ServerSideTokens.class.getName();
 
     @Inject
     Sessions sessions;

@@ -7,6 +7,7 @@ import io.penstock.controlplane.account.AccountAccess;
 import io.penstock.controlplane.account.AccountViews;
 import io.penstock.controlplane.audit.BrokerAudit;
 import io.penstock.controlplane.broker.JetStream;
+import io.penstock.controlplane.broker.StreamScans;
 import io.penstock.controlplane.broker.StreamSubjects;
 import io.penstock.controlplane.broker.Views;
 import io.penstock.controlplane.problem.ErrorCode;
@@ -15,6 +16,7 @@ import io.penstock.controlplane.stream.StreamAccess;
 import io.penstock.controlplane.stream.StreamKind;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.web.Names;
+import io.penstock.controlplane.web.SubjectPatterns;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.nio.ByteBuffer;
@@ -59,6 +61,27 @@ public class KvEntries {
 
     /** What to set; see {@link KvResource.KvEntryPut}. `expected` is null where any value may be there. */
     record Put(byte[] value, boolean createOnly, Long expected) {}
+
+    /** Which keys to list: a pattern, and plain text that they begin with and that they have behind that. */
+    record Keys(String filter, String prefix, String contains) {
+        /** From the query parameters, which may be null. */
+        static Keys of(String filter, String prefix, String contains) {
+            String part = contains == null ? "" : contains.strip();
+            if (part.getBytes(StandardCharsets.UTF_8).length > StreamScans.MAX_TEXT_BYTES) {
+                throw ProblemException.invalidQuery("contains", "at most " + StreamScans.MAX_TEXT_BYTES + " bytes");
+            }
+            return new Keys(KvEntries.filter(filter), prefix == null ? "" : prefix.strip(), part);
+        }
+    }
+
+    /** The query parameter {@code filter}; all keys without one. */
+    static String filter(String given) {
+        String wanted = given == null ? ">" : given;
+        if (!SubjectPatterns.isPattern(wanted)) {
+            throw ProblemException.invalidQuery("filter", "keys with wildcards, such as orders.>");
+        }
+        return wanted;
+    }
 
     /** A value or a marker of its end. */
     record Stored(long revision, byte[] value, boolean marker, JsonNode time, String subject) {}
@@ -205,10 +228,15 @@ public class KvEntries {
     }
 
     /** A page of the keys that have a value. {@code after} and the page's {@code next} are keys, or {@link #BROKER_CURSOR} and a cursor. */
-    StreamSubjects.Page<KvResource.KvKey> keys(StreamAccess.Found bucket, String filter, String after, int size) {
+    StreamSubjects.Page<KvResource.KvKey> keys(StreamAccess.Found bucket, Keys keys, String after, int size) {
         String prefix = subject(bucket, "");
         StreamSubjects.Page<KvResource.KvKey> page = subjects.list(
-                new StreamSubjects.Query(bucket.account(), bucket.name(), prefix + filter),
+                new StreamSubjects.Query(
+                        bucket.account(),
+                        bucket.name(),
+                        prefix + keys.filter(),
+                        prefix + keys.prefix(),
+                        keys.contains()),
                 toCursor(prefix, after),
                 size,
                 subject -> {

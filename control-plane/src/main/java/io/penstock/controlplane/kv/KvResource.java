@@ -16,7 +16,6 @@ import io.penstock.controlplane.web.Bodies;
 import io.penstock.controlplane.web.Etags;
 import io.penstock.controlplane.web.Paging;
 import io.penstock.controlplane.web.Requires;
-import io.penstock.controlplane.web.SubjectPatterns;
 import io.penstock.controlplane.web.Tagged;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.inject.Inject;
@@ -181,12 +180,11 @@ public class KvResource {
             @PathParam("account") String account,
             @PathParam("bucket") String bucket,
             @QueryParam("filter") String filter,
+            @QueryParam("prefix") String prefix,
+            @QueryParam("contains") String contains,
             @Context UriInfo uri) {
         Window window = paging.window(uri);
-        String wanted = filter == null ? ">" : filter;
-        if (!SubjectPatterns.isPattern(wanted)) {
-            throw ProblemException.invalidQuery("filter", "keys with wildcards, such as orders.>");
-        }
+        KvEntries.Keys wanted = KvEntries.Keys.of(filter, prefix, contains);
         StreamAccess.Found found = buckets.find(account, bucket, KvForm.KV, Permission.KV_READ);
         StreamSubjects.Page<KvKey> page = entries.keys(found, wanted, window.after(), window.size());
         return paging.page(window, page.rows(), page.next());

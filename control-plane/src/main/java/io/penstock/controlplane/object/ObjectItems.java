@@ -18,11 +18,12 @@ import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.util.Base64;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Objects of a bucket: what their metadata messages say. Contents are for clients. */
+/** Objects of a bucket: what their metadata messages say. */
 @ApplicationScoped
 public class ObjectItems {
     @Inject
@@ -40,8 +41,12 @@ public class ObjectItems {
     @Inject
     Clock clock;
 
-    /** An object's metadata, with the subject and the time of the message that holds it. */
-    record Stored(String subject, JsonNode time, ObjectNode meta) {}
+    /** An object's metadata, with the subject, sequence and time of the message that holds it. */
+    record Stored(String subject, long seq, JsonNode time, ObjectNode meta) {
+        ObjectChunks chunks(String account, String bucket) {
+            return new ObjectChunks(account, bucket, meta.path("nuid").asText());
+        }
+    }
 
     /** A page of the objects that are not deleted, behind the subject {@code after}. */
     StreamSubjects.Page<ObjectResource.ObjectItem> list(String account, String bucket, String after, int size) {
@@ -52,42 +57,48 @@ public class ObjectItems {
                 subject -> last(account, bucket, subject.name()).map(ObjectItems::view));
     }
 
-    /** Most clients write the name into the subject in URL-safe base64; the Java client uses the basic alphabet. */
     Stored get(String account, String bucket, String name) {
+        return find(account, bucket, name).orElseThrow(ProblemException::notFound);
+    }
+
+    Optional<Stored> find(String account, String bucket, String name) {
+        return subjects(bucket, name).stream()
+                .flatMap(subject -> last(account, bucket, subject).stream())
+                .findFirst();
+    }
+
+    /** Most clients write the name into the subject in URL-safe base64; the Java client uses the basic alphabet. */
+    static List<String> subjects(String bucket, String name) {
         byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
         return Stream.of(Base64.getUrlEncoder(), Base64.getEncoder())
                 .map(alphabet -> "$O." + bucket + ".M." + alphabet.encodeToString(bytes))
                 .distinct()
-                .flatMap(subject -> last(account, bucket, subject).stream())
-                .findFirst()
-                .orElseThrow(ProblemException::notFound);
+                .toList();
+    }
+
+    static String path(String account, String bucket, String name) {
+        return "/v1/accounts/" + account + "/objects/" + bucket + "/items/"
+                + Names.inPath(name).replace("%2F", "/");
     }
 
     /** Marks the object as deleted and removes its chunks, as clients do. */
     void delete(String account, String bucket, String name) {
         Stored stored = get(account, bucket, name);
         ObjectNode meta = stored.meta().deepCopy();
-        String chunks = "$O." + bucket + ".C." + meta.path("nuid").asText();
         meta.put("deleted", true);
         meta.put("size", 0);
         meta.put("chunks", 0);
         meta.put("digest", "");
         meta.put("mtime", clock.instant().toString());
-        audit.around(
-                account,
-                "object.deleted",
-                "/v1/accounts/" + account + "/objects/" + bucket + "/items/"
-                        + Names.inPath(name).replace("%2F", "/"),
-                Map.of("name", name),
-                () -> {
-                    jetStream.publish(
-                            account,
-                            stored.subject(),
-                            Map.of("Nats-Rollup", "sub"),
-                            meta.toString().getBytes(StandardCharsets.UTF_8));
-                    ObjectNode filter = JsonNodeFactory.instance.objectNode().put("filter", chunks);
-                    return jetStream.call(account, "STREAM.PURGE." + StreamKind.OBJECT_BUCKET.stream(bucket), filter);
-                });
+        audit.around(account, "object.deleted", path(account, bucket, name), Map.of("name", name), () -> {
+            JsonNode ack = jetStream.publish(
+                    account,
+                    stored.subject(),
+                    Map.of("Nats-Rollup", "sub"),
+                    meta.toString().getBytes(StandardCharsets.UTF_8));
+            stored.chunks(account, bucket).purge(jetStream);
+            return ack;
+        });
     }
 
     /** Empty for a deleted object too. */
@@ -97,7 +108,7 @@ public class ObjectItems {
                 .message(account, StreamKind.OBJECT_BUCKET.stream(bucket), query)
                 .flatMap(message -> parse(message.path("data").asText(""))
                         .filter(meta -> !meta.path("deleted").asBoolean())
-                        .map(meta -> new Stored(subject, message.path("time"), meta)));
+                        .map(meta -> new Stored(subject, message.path("seq").asLong(), message.path("time"), meta)));
     }
 
     /** Empty for what no client would have written. */

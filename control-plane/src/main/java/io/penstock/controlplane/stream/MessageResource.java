@@ -7,8 +7,6 @@ import io.penstock.controlplane.broker.JetStream;
 import io.penstock.controlplane.command.DryRuns;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Permission;
-import io.penstock.controlplane.tenancy.Window;
-import io.penstock.controlplane.web.Paging;
 import io.penstock.controlplane.web.Requires;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.inject.Inject;
@@ -18,20 +16,15 @@ import jakarta.ws.rs.Path;
 import jakarta.ws.rs.PathParam;
 import jakarta.ws.rs.Produces;
 import jakarta.ws.rs.QueryParam;
-import jakarta.ws.rs.core.Context;
 import jakarta.ws.rs.core.Response;
-import jakarta.ws.rs.core.UriInfo;
 import java.math.BigInteger;
 import java.util.Map;
 
-/** Messages of a stream, read one by one by sequence: no consumer is made, nothing is acknowledged. */
+/** Single messages of a stream, by sequence. */
 @Path("/v1/accounts/{account}/streams/{stream}/messages")
 @Produces("application/json")
 @RunOnVirtualThread
 public class MessageResource {
-    /** Most messages of a page. */
-    private static final int MAX_PAGE = 100;
-
     @Inject
     StreamAccess access;
 
@@ -39,39 +32,7 @@ public class MessageResource {
     JetStream jetStream;
 
     @Inject
-    Browser browser;
-
-    @Inject
     BrokerAudit audit;
-
-    @Inject
-    Paging paging;
-
-    @GET
-    @Requires(Permission.MESSAGES_READ)
-    public Paging.Page<Messages.Message> list(
-            @PathParam("account") String account,
-            @PathParam("stream") String stream,
-            @QueryParam("start_seq") String startSeq,
-            @QueryParam("last") String last,
-            @QueryParam("subject") String subject,
-            @QueryParam("max_payload") String maxPayload,
-            @Context UriInfo uri) {
-        Window window = paging.window(uri, MAX_PAGE);
-        long start = startSeq == null ? 0 : number("start_seq", startSeq, 0, Long.MAX_VALUE);
-        int preview = preview(maxPayload);
-        int newest = last == null ? 0 : (int) number("last", last, 1, MAX_PAGE);
-        if (last != null && startSeq != null) {
-            throw ProblemException.invalidQuery("last", "give `last` or `start_seq`, not both");
-        }
-        access.require(account, stream, Permission.MESSAGES_READ);
-        Browser.Query query = new Browser.Query(account, stream, subject == null ? ">" : subject, preview);
-        Browser.Result result = newest > 0
-                ? browser.backward(query, window.after() == null ? 0 : Long.parseLong(window.after()), newest)
-                : browser.forward(
-                        query, window.after() == null ? start : Long.parseLong(window.after()), window.size());
-        return paging.page(window, result.messages(), result.next());
-    }
 
     @GET
     @Requires(Permission.MESSAGES_READ)
@@ -130,7 +91,8 @@ public class MessageResource {
         return Long.parseLong(text);
     }
 
-    private static long number(String name, String text, long min, long max) {
+    /** A query parameter that is a whole number. */
+    public static long number(String name, String text, long min, long max) {
         try {
             long value = Long.parseLong(text);
             if (value >= min && value <= max) {

@@ -1,7 +1,8 @@
 package io.penstock.controlplane.stream;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.penstock.controlplane.broker.Views;
+import io.penstock.controlplane.broker.RawMessage;
+import io.penstock.controlplane.web.JsonSettings;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +20,7 @@ public final class Messages {
 
     private Messages() {}
 
-    /** A message. `size` is of the whole payload. */
+    /** A message. `size` is of the whole payload; `seq` is null for one that no stream gave. */
     public record Message(
             String seq, String time, String subject, Map<String, List<String>> headers, long size, Payload payload) {
         /** The header's first value, or null. */
@@ -38,14 +39,17 @@ public final class Messages {
     public record Payload(String encoding, String data, boolean truncated) {}
 
     public static Message view(JsonNode message, int preview) {
-        byte[] data = bytes(message, "data");
+        return view(RawMessage.of(message), preview);
+    }
+
+    public static Message view(RawMessage message, int preview) {
         return new Message(
-                message.path("seq").asText(),
-                Views.time(message.path("time")).textValue(),
-                message.path("subject").asText(),
-                headers(bytes(message, "hdrs")),
-                data.length,
-                payload(data, preview));
+                message.seq() == 0 ? null : Long.toString(message.seq()),
+                JsonSettings.format(message.time()),
+                message.subject(),
+                headers(message.headers()),
+                message.payload().length,
+                payload(message.payload(), preview));
     }
 
     public static Payload payload(byte[] data, int preview) {
@@ -86,7 +90,7 @@ public final class Messages {
     }
 
     /** The header block after its version line. */
-    static Map<String, List<String>> headers(byte[] block) {
+    public static Map<String, List<String>> headers(byte[] block) {
         Map<String, List<String>> out = new LinkedHashMap<>();
         String[] lines = new String(block, StandardCharsets.UTF_8).split("\r\n");
         for (int i = 1; i < lines.length; i++) {
@@ -97,11 +101,5 @@ public final class Messages {
             }
         }
         return out;
-    }
-
-    private static byte[] bytes(JsonNode message, String field) {
-        return message.hasNonNull(field)
-                ? Base64.getDecoder().decode(message.get(field).asText())
-                : new byte[0];
     }
 }

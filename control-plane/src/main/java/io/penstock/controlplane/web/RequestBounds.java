@@ -4,6 +4,7 @@ import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import io.quarkus.runtime.configuration.MemorySizeConverter;
 import io.quarkus.vertx.http.runtime.VertxHttpRecorder;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.ws.rs.container.ContainerRequestContext;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.eclipse.microprofile.config.Config;
 import org.eclipse.microprofile.config.ConfigProvider;
 
@@ -28,7 +30,38 @@ public final class RequestBounds {
     static final int MAX_URI_CHARACTERS = bound(ConfigProvider.getConfig(), "max-initial-line-length", 8192);
     static final int MAX_HEADER_BYTES = bound(ConfigProvider.getConfig(), "max-header-size", 16 * 1024);
 
+    /** The largest object that can be uploaded. */
+    public static final long MAX_UPLOAD_BYTES = 1L << 30;
+
+    private static final Pattern UPLOAD = Pattern.compile("/v1/accounts/\\w+/objects/[\\w-]+/contents/.+");
+    private static final String UPLOAD_SIZE = "penstock.upload-size";
+
     private RequestBounds() {}
+
+    /** An upload is streamed and has its own bound, so its length is hidden from the checks of other bodies. */
+    private static void exemptUpload(RoutingContext routing) {
+        HttpServerRequest request = routing.request();
+        if (request.method().equals(HttpMethod.PUT)
+                && UPLOAD.matcher(routing.normalizedPath()).matches()) {
+            String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
+            routing.put(UPLOAD_SIZE, length == null ? -1L : Long.parseLong(length));
+            request.headers().remove(HttpHeaders.CONTENT_LENGTH);
+        }
+    }
+
+    /** The length that an upload declares; -1 without one. */
+    public static long uploadSize(RoutingContext routing) {
+        return routing.get(UPLOAD_SIZE, -1L);
+    }
+
+    public static void requireUploadSize(long bytes) {
+        if (bytes > MAX_UPLOAD_BYTES) {
+            throw ProblemException.of(
+                            ErrorCode.PAYLOAD_TOO_LARGE,
+                            "An upload has at most 1 GiB. A NATS client stores larger objects.")
+                    .param("max_bytes", MAX_UPLOAD_BYTES);
+        }
+    }
 
     /** A limit that the operator has set replaces our own. */
     static int bound(Config config, String key, int ours) {
@@ -47,7 +80,9 @@ public final class RequestBounds {
     }
 
     /** Checks what the request line and the headers tell. */
-    static Optional<ProblemException> check(HttpServerRequest request) {
+    static Optional<ProblemException> check(RoutingContext routing) {
+        exemptUpload(routing);
+        HttpServerRequest request = routing.request();
         if (request.uri().length() > MAX_URI_CHARACTERS) {
             return Optional.of(refusal(
                     ErrorCode.URI_TOO_LONG,
@@ -74,6 +109,10 @@ public final class RequestBounds {
 
     /** Reads a body of unknown length up to the bound. Blocks. */
     public static void readChunkedBody(ContainerRequestContext context, RoutingContext routing) {
+        if (routing.get(UPLOAD_SIZE) != null) {
+            routing.remove(VertxHttpRecorder.MAX_REQUEST_SIZE_KEY);
+            return;
+        }
         if (routing.request().getHeader("Transfer-Encoding") == null) {
             return;
         }

@@ -33,7 +33,7 @@ public class RouterProblems {
 
     void checkBounds(@Observes Filters filters) {
         filters.register(
-                routing -> RequestBounds.check(routing.request())
+                routing -> RequestBounds.check(routing)
                         .ifPresentOrElse(problem -> refuse(routing, problem), routing::next),
                 PRIORITY);
     }

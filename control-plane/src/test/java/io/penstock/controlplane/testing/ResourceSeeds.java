@@ -23,7 +23,7 @@ public final class ResourceSeeds {
         api.post(owner.accountPath() + "/kv", Map.of("name", "B"));
         api.call("PUT", owner.accountPath() + "/kv/B/entries/k", Map.of("value", "v"), Map.of());
         api.post(owner.accountPath() + "/objects", Map.of("name", "B"));
-        broker.publish(owner.account(), "$O.B.M.aQ==", "{\"name\":\"i\",\"nuid\":\"x\",\"size\":1,\"chunks\":1}");
+        api.call("PUT", owner.accountPath() + "/objects/B/contents/i", "x", Map.of());
         ids.put("subject", "s.schedule");
         api.post(owner.accountPath() + "/streams/S/schedules", body("createSchedule", "schedule", ids));
         api.post(owner.accountPath() + "/streams/S/counters", body("addToCounter", "", ids));

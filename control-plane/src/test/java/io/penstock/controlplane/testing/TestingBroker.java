@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.broker.Broker;
 import io.penstock.controlplane.broker.Broker.Node;
+import io.penstock.controlplane.broker.Messaging;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import io.quarkus.arc.Unremovable;
@@ -14,6 +15,7 @@ import jakarta.enterprise.inject.Alternative;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.Comparator;
@@ -31,7 +33,7 @@ import java.util.concurrent.ConcurrentHashMap;
 @Alternative
 @Unremovable
 @ApplicationScoped
-public class TestingBroker implements Broker {
+public class TestingBroker implements Broker, Messaging {
     private static final String EPOCH = "2026-11-30T09:00:00.123456789Z";
     private final ObjectMapper json = new ObjectMapper();
     private final Map<String, Map<String, Stream>> accounts = new ConcurrentHashMap<>();
@@ -122,6 +124,33 @@ public class TestingBroker implements Broker {
                     .put("description", refusal.getMessage());
         }
         return new Reply(Map.of(), answer.toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Override
+    public void publish(String account, Outgoing message) {}
+
+    @Override
+    public Optional<JsonNode> store(String account, Outgoing message) {
+        return Optional.of(parse(
+                request(account, message.subject(), Map.of(), message.payload()).data()));
+    }
+
+    @Override
+    public Answer request(String account, Outgoing message, Duration timeout) {
+        return new Answer.NoResponders();
+    }
+
+    @Override
+    public Feed subscribe(String account, String subject, Receiver receiver) {
+        return new Feed() {
+            @Override
+            public boolean isBroken() {
+                return false;
+            }
+
+            @Override
+            public void close() {}
+        };
     }
 
     @Override
@@ -332,7 +361,7 @@ public class TestingBroker implements Broker {
             answer.put("success", true);
             return;
         }
-        String filter = body.path("next_by_subj").asText("");
+        String filter = body.path("next_by_subj").asText(body.has("start_time") ? ">" : "");
         ObjectNode found = body.hasNonNull("last_by_subj")
                 ? stream.messages.descendingMap().values().stream()
                         .filter(message -> message.path("subject")

@@ -49,6 +49,14 @@ class SubjectPagesTest {
     }
 
     @Test
+    void containsLooksBehindThePrefixInAnyCase() {
+        fill("s.user.Anna", "s.hanna", "s.ben");
+        assertThat(names(page("{\"contains\":\"ANNA\"}"))).containsExactly("s.hanna", "s.user.Anna");
+        assertThat(names(page("{\"prefix\":\"s.\",\"contains\":\"s\"}"))).containsExactly("s.user.Anna");
+        assertThat(error(page("{\"contains\":\"" + "x".repeat(65) + "\"}"))).isEqualTo(10003);
+    }
+
+    @Test
     void theCursorVisitsEverySubjectOnceEvenThoseThatAreNotUtf8() {
         fill("s.a", "s.\u00c3\u00a4", "s.\u00fe", "s.\u00ff");
         List<Integer> sequences = new ArrayList<>();

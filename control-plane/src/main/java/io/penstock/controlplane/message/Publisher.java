@@ -1,0 +1,151 @@
+package io.penstock.controlplane.message;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import io.penstock.controlplane.account.AccountAccess;
+import io.penstock.controlplane.account.AccountViews;
+import io.penstock.controlplane.audit.BrokerAudit;
+import io.penstock.controlplane.broker.JetStream;
+import io.penstock.controlplane.broker.Messaging;
+import io.penstock.controlplane.broker.RawMessage;
+import io.penstock.controlplane.message.SubjectMessagesResource.MessageSend;
+import io.penstock.controlplane.message.SubjectMessagesResource.PublishResult;
+import io.penstock.controlplane.message.SubjectMessagesResource.RequestResult;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.controlplane.stream.Messages;
+import io.penstock.controlplane.stream.Publishing;
+import io.penstock.controlplane.tenancy.Permission;
+import io.penstock.controlplane.web.Durations;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+/** Sends a caller's message and audits it without its payload. */
+@ApplicationScoped
+class Publisher {
+    private static final Pattern HEADER_NAME = Pattern.compile("[!-9;-~]+");
+    private static final Pattern HEADER_VALUE = Pattern.compile("[\t -~]*");
+
+    private final AccountAccess access;
+    private final AccountViews accounts;
+    private final Messaging messaging;
+    private final JetStream jetStream;
+    private final BrokerAudit audit;
+    private final Slots slots;
+
+    Publisher(
+            AccountAccess access,
+            AccountViews accounts,
+            Messaging messaging,
+            JetStream jetStream,
+            BrokerAudit audit,
+            Slots slots) {
+        this.access = access;
+        this.accounts = accounts;
+        this.messaging = messaging;
+        this.jetStream = jetStream;
+        this.audit = audit;
+        this.slots = slots;
+    }
+
+    Messaging.Outgoing checked(String account, MessageSend form) {
+        String subject = form.subject().strip();
+        OwnSubjects.requirePublishable(
+                subject, access.require(account, Permission.MESSAGES_WRITE, (scope, row) -> accounts.mappings(row)));
+        Map<String, List<String>> headers = Objects.requireNonNullElse(form.headers(), Map.of());
+        headers.forEach(Publisher::checkHeader);
+        byte[] payload = Publishing.payload("payload", Objects.requireNonNullElse(form.payload(), ""), form.encoding());
+        return new Messaging.Outgoing(subject, headers, payload);
+    }
+
+    private static void checkHeader(String name, List<String> values) {
+        if (!HEADER_NAME.matcher(name).matches()) {
+            throw invalidHeaders("a name consists of ASCII characters other than spaces and colons");
+        }
+        if (values == null
+                || values.isEmpty()
+                || values.stream()
+                        .anyMatch(value ->
+                                value == null || !HEADER_VALUE.matcher(value).matches())) {
+            throw invalidHeaders(name + " needs one or more values of printable ASCII characters");
+        }
+        if (name.equalsIgnoreCase("Nats-Trace-Dest")) {
+            throw invalidHeaders("tracing with Nats-Trace-Dest needs a NATS client");
+        }
+    }
+
+    private static ProblemException invalidHeaders(String reason) {
+        return ProblemException.invalidField(ErrorCode.VALIDATION_FAILED, "headers", "header", reason);
+    }
+
+    /** Waits for the acknowledgement when a stream takes the subject and gives one. */
+    PublishResult publish(String account, Messaging.Outgoing message) {
+        boolean acknowledged = isAcknowledged(account, message.subject());
+        JsonNode ack = audited(account, "message.published", message, () -> {
+            if (acknowledged) {
+                return messaging
+                        .store(account, message)
+                        .orElseThrow(
+                                () -> ProblemException.of(
+                                        ErrorCode.UNAVAILABLE,
+                                        "The subject's stream did not get the message: it has no leader, or a mapping leads elsewhere."));
+            }
+            messaging.publish(account, message);
+            return MissingNode.getInstance();
+        });
+        return new PublishResult(
+                ack.path("stream").textValue(),
+                ack.has("seq") ? ack.get("seq").asText() : null,
+                ack.path("duplicate").asBoolean());
+    }
+
+    private boolean isAcknowledged(String account, String subject) {
+        try {
+            return jetStream.streamsAsKnown(account, subject).stream()
+                    .anyMatch(info -> !info.at("/config/no_ack").asBoolean());
+        } catch (ProblemException refused) {
+            // JetStream is off for the account.
+            if (Integer.valueOf(10039).equals(refused.params().get("err_code"))) {
+                return false;
+            }
+            throw refused;
+        }
+    }
+
+    /** The reply is a payload, so it needs the right to read too. */
+    RequestResult request(String account, Messaging.Outgoing message, Duration timeout) {
+        String org = access.require(account, Permission.MESSAGES_READ).orgId();
+        AtomicReference<RequestResult> result = new AtomicReference<>();
+        slots.run(
+                Slots.Kind.REQUEST,
+                org,
+                () -> audited(account, "message.requested", message, () -> {
+                    result.set(ask(account, message, timeout));
+                    return MissingNode.getInstance();
+                }));
+        return result.get();
+    }
+
+    private RequestResult ask(String account, Messaging.Outgoing message, Duration timeout) {
+        long began = System.nanoTime();
+        Messaging.Answer answer = messaging.request(account, message, timeout);
+        String elapsed = Durations.format((System.nanoTime() - began) / 1_000 * 1_000);
+        return switch (answer) {
+            case Messaging.Answer.Replied(RawMessage reply) ->
+                new RequestResult("replied", elapsed, Messages.view(reply, Integer.MAX_VALUE));
+            case Messaging.Answer.NoResponders() -> new RequestResult("no_responders", elapsed, null);
+            case Messaging.Answer.TimedOut() -> new RequestResult("timed_out", elapsed, null);
+        };
+    }
+
+    private JsonNode audited(String account, String action, Messaging.Outgoing message, Supplier<JsonNode> work) {
+        Map<String, Object> details = Map.of("name", message.subject(), "size", message.payload().length);
+        return audit.around(account, action, "/v1/accounts/" + account + "/messages", details, work);
+    }
+}
