@@ -22,7 +22,7 @@ test('a new user signs up, gets a credential once, is seen connecting and keeps 
   const ready = page.getByRole('dialog', { name: /is ready/ });
   await expect(ready).toBeVisible();
   await page.keyboard.press('Escape');
-  await expect(ready.getByText('closing throws the seed away')).toBeVisible();
+  await expect(ready.getByRole('button', { name: 'Done' })).toHaveAttribute('aria-disabled', 'true');
   const download = page.waitForEvent('download');
   await ready.getByRole('button', { name: 'Download' }).click();
   const file = await download;

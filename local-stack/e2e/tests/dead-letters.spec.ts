@@ -1,5 +1,6 @@
 import { jetstream } from '@nats-io/jetstream';
 import { headers } from '@nats-io/transport-node';
+import { ask } from '../support/questions.ts';
 import { confirmByName, expect, test } from '../support/tenants.ts';
 
 test('a poison message fails three times, is found, redriven and acknowledged', async ({ owner }) => {
@@ -40,13 +41,15 @@ test('a poison message fails three times, is found, redriven and acknowledged', 
   (await next()).term('unknown format');
   await expect.poll(async () => (await (await js.streams.get('DEAD_LETTERS')).info()).state.messages).toBe(2);
 
-  await page.getByRole('link', { name: 'Dead letters' }).click();
+  const { answered } = await ask(owner);
+  await page.getByRole('link', { name: 'Dead letters', exact: true }).click();
   const list = page.getByRole('table', { name: 'Dead letters', exact: true });
   await expect(list.getByRole('row', { name: /Terminated/ })).toContainText('unknown format');
   await list.getByText('Out of deliveries').click();
   const viewer = page.getByRole('region', { name: /^Message \d/ });
   for (const fact of ['Attempts3', 'IMAGES, sequence 1', 'front door', '<b>cat</b>.png'])
     await expect(viewer).toContainText(fact);
+  await answered();
   await viewer.getByRole('button', { name: 'Redrive' }).click();
   await page.getByRole('dialog').getByRole('button', { name: 'Redrive 1 message' }).click();
 
@@ -59,6 +62,7 @@ test('a poison message fails three times, is found, redriven and acknowledged', 
   expect(await again.ackAck()).toBe(true);
   await expect(list.getByText('Out of deliveries')).toBeHidden();
   await expect(page.getByText('finished, 1 of 1')).toBeVisible();
+  await answered();
   expect((await (await js.consumers.get('IMAGES', 'audit')).info()).num_pending).toBe(2);
 
   await viewer.getByRole('button', { name: 'Discard' }).click();

@@ -1,20 +1,23 @@
 import { invitationTo } from '../support/mail.ts';
 import { landedIn, person, signIn } from '../support/person.ts';
+import { ask } from '../support/questions.ts';
 import { addresses } from '../support/stack.ts';
 import { expect, test } from '../support/tenants.ts';
 
-test('a new colleague joins with one password, signs in again, and starts an organisation', async ({
+test('a colleague invited as viewer joins with one password, signs in again, and starts an organisation', async ({
   owner,
   browser,
 }) => {
   const colleague = person('colleague');
-  const page = await owner.goto('/members');
+  const { page, answered } = await ask(owner);
+  await page.getByRole('link', { name: 'Members' }).click();
   await page.getByRole('button', { name: 'Invite member' }).click();
   const dialog = page.getByRole('dialog');
   await dialog.getByLabel('E-mail address').fill(colleague.email);
   await dialog.getByRole('radio', { name: 'Viewer' }).click();
   await dialog.getByRole('button', { name: 'Invite member' }).click();
   await expect(dialog).toBeHidden();
+  await answered();
 
   const context = await browser.newContext();
   const theirs = await context.newPage();

@@ -1,27 +1,29 @@
+import { ask } from '../support/questions.ts';
 import { confirmByName, expect, listen, test } from '../support/tenants.ts';
 
 test.describe.configure({ mode: 'serial' });
 
-test('what is exported to one account arrives there and nowhere else', async ({ owner, guest, stranger }) => {
+test('share a subject with a second tenant: it arrives there and nowhere else', async ({ owner, guest, stranger }) => {
   // An open console asks the broker for its own account every few seconds, which a subscriber to everything would hear.
   await stranger.page.goto('about:blank');
   const { public_key: guestKey } = await guest.call<{ public_key: string }>('GET', `/accounts/${guest.account}`);
 
-  const page = await owner.goto('/sharing');
+  const { page, answered } = await ask(owner);
+  await page.getByRole('link', { name: 'Sharing' }).click();
   await page.getByRole('button', { name: 'Create export' }).first().click();
   const form = page.getByRole('dialog');
   await form.getByLabel('Name').fill('order-events');
   await form.getByRole('textbox', { name: 'Subject', exact: true }).fill('shared.eu.>');
+  await form.getByLabel('Share it with an account now').check();
+  await form.getByLabel('Public key of the account').fill(guestKey);
   await form.getByRole('button', { name: 'Create export' }).click();
   await page.getByRole('button', { name: 'order-events' }).click();
-  await page.getByRole('button', { name: 'Share with an account' }).click();
-  const offer = page.getByRole('dialog');
-  await offer.getByRole('radio', { name: /another organisation/ }).click();
-  await offer.getByLabel('Public key of the account').fill(guestKey);
-  await offer.getByRole('button', { name: 'Share with account' }).click();
   await expect(page.getByText('waits for the other account')).toBeVisible();
+  await answered();
 
-  const theirs = await guest.goto('/sharing?tab=offers');
+  const { page: theirs, answered: imported } = await ask(guest);
+  await theirs.getByRole('link', { name: 'Sharing' }).click();
+  await theirs.getByRole('tab', { name: /Offers/ }).click();
   await theirs.getByRole('button', { name: 'Accept order-events' }).click();
   const importing = theirs.getByRole('dialog');
   await expect(importing.getByLabel('Subject there')).toHaveValue('shared.eu.>');
@@ -30,6 +32,7 @@ test('what is exported to one account arrives there and nowhere else', async ({ 
   await expect(importing).toBeHidden();
   await theirs.getByRole('tab', { name: /Imports/ }).click();
   await expect(theirs.getByRole('row', { name: /order-events/ })).toContainText('works');
+  await imported();
   await expect(page.getByText('accepted', { exact: true })).toBeVisible();
 
   const clients = await Promise.all([owner.connect(), guest.connect(), stranger.connect()]);

@@ -1,15 +1,17 @@
 import { Link, useMatches, useParams } from '@tanstack/react-router';
-import { useEffect } from 'react';
+import { lazy, Suspense, useEffect } from 'react';
 import { setPrefs } from '../lib/prefs';
 import { RemedyProvider } from '../ui/Remedy';
 import { AccountBanner } from './Banner';
 import { Entrance, NoEntry } from './Entrance';
 import { type Here, HereProvider, useHere } from './here';
 import { NavBody } from './Nav';
-import { openPalette, Palette } from './Palette';
+import { openPalette } from './palette-store';
 import { useAllowedIn } from './permissions';
 import { Shell } from './Shell';
 import { Shortcuts } from './Shortcuts';
+
+const Palette = lazy(async () => ({ default: (await import('./Palette')).Palette }));
 
 function AccountPlace() {
   const { org, project, account } = useHere();
@@ -49,7 +51,9 @@ export function AccountShell({ here, orgWide = false }: { here: Here; orgWide?: 
           banner={<AccountBanner orgWide={orgWide} />}
           onPalette={openPalette}
         />
-        <Palette />
+        <Suspense>
+          <Palette />
+        </Suspense>
         <Shortcuts onPalette={openPalette} />
       </RemedyProvider>
     </HereProvider>

@@ -1,5 +1,5 @@
 import { useMantineColorScheme } from '@mantine/core';
-import { Spotlight, createSpotlight, useSpotlight } from '@mantine/spotlight';
+import { Spotlight, useSpotlight } from '@mantine/spotlight';
 import { IconArrowRight, IconBolt, IconSearch, IconSwitchHorizontal } from '@tabler/icons-react';
 import { useQueryClient } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
@@ -11,6 +11,7 @@ import { BILLING_PAGES } from './billing-pages';
 import { useHere } from './here';
 import { ACCOUNT_PAGES, type AccountPage } from './account-pages';
 import { type Entry, search } from './palette-match';
+import { paletteStore } from './palette-store';
 import { useAllowedInOrganization } from './permissions';
 import { signOut } from './session';
 import { useFocusBack, useInertPage } from '../ui/Dialog';
@@ -104,9 +105,6 @@ function useEntries(): Entry[] {
   }, [account, org, mayBill, navigate, streams.data, tree.data, client, setColorScheme]);
 }
 
-const [spotlightStore, spotlight] = createSpotlight();
-export const openPalette = spotlight.open;
-
 const GROUPS = ['Go to', 'Run', 'Accounts'] as const;
 
 /** Spotlight moves the selection; the roles and `aria-activedescendant` tell it to screen readers. */
@@ -114,14 +112,14 @@ function PaletteBody() {
   const here = useHere();
   const id = useId();
   const entries = useEntries();
-  const { query, selected } = useSpotlight(spotlightStore);
+  const { query, selected } = useSpotlight(paletteStore);
   const hits = useMemo(() => {
     const found = search(entries, query, query ? 12 : 14);
     return GROUPS.flatMap((group) => found.filter((hit) => hit.entry.group === group));
   }, [entries, query]);
   // Enter opens the first result, also before any typing and when streams arrive after it.
   const first = hits[0]?.entry.id;
-  useEffect(() => spotlightStore.updateState((state) => ({ ...state, selected: 0 })), [first]);
+  useEffect(() => paletteStore.updateState((state) => ({ ...state, selected: 0 })), [first]);
 
   return (
     <>
@@ -192,13 +190,13 @@ function PaletteBody() {
 }
 
 export function Palette() {
-  const { opened } = useSpotlight(spotlightStore);
+  const { opened } = useSpotlight(paletteStore);
   useInertPage(opened);
   useFocusBack(opened);
   return (
     <Spotlight.Root
       unstyled
-      store={spotlightStore}
+      store={paletteStore}
       shortcut={null}
       lockScroll={false}
       returnFocus

@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import { api } from '../../api/client';
+import { api, body as bodyOf } from '../../api/client';
 import { useRefresh } from '../../api/queries';
 import type { Export } from '../../api/types';
 import { changesOf, toPatch } from '../../lib/changes';
@@ -10,6 +10,7 @@ import { FormDialog } from '../../ui/FormDialog';
 import { CheckField, Locked, More, PlainField } from '../../ui/FormFields';
 import { noteDone } from '../../ui/done-notes';
 import { CountField, PercentField } from '../../ui/TypedFields';
+import { useShareTarget } from './use-share-target';
 
 interface Props {
   account: string;
@@ -23,7 +24,12 @@ export function ExportDialog({ account, start, taken, onClose }: Props) {
   const call = useCall();
   const [form, setForm] = useState<ExportForm>(start ? fromExport(start) : EMPTY_EXPORT);
   const [tried, setTried] = useState(false);
-  const errors = exportErrors(form, taken.filter((name) => name !== start?.name));
+  const [sharing, setSharing] = useState(false);
+  // Set when the export is made and its share is not: pressing again repeats the share alone.
+  const [made, setMade] = useState<Export | null>(null);
+  const target = useShareTarget(account, []);
+  const shares = sharing && !start && form.tokenRequired;
+  const errors = exportErrors(form, taken.filter((name) => name !== (start ?? made)?.name));
   const reasons = call.error?.fieldReasons ?? {};
   const set = <K extends keyof ExportForm>(field: K) => (value: ExportForm[K]) => setForm((before) => ({ ...before, [field]: value }));
   const shown = (field: keyof ExportForm) => (tried || form[field] ? errors[field] : undefined);
@@ -41,15 +47,27 @@ export function ExportDialog({ account, start, taken, onClose }: Props) {
           headers: { 'Content-Type': 'application/merge-patch+json' },
         });
       } else {
-        await api.POST('/v1/accounts/{account}/exports', { params: { path: { account }, header: { 'Idempotency-Key': key } }, body });
+        const header = { 'Idempotency-Key': key };
+        const entry = made ?? (bodyOf(await api.POST('/v1/accounts/{account}/exports', { params: { path: { account }, header }, body })) as Export);
+        if (shares) {
+          setMade(entry);
+          await api.POST('/v1/exports/{export}/shares', { params: { path: { export: entry.id }, header }, body: target.body() });
+        }
       }
-      await refresh('exports');
-    }, body);
+    }, [body, shares && target.body()]);
+    await refresh('exports', 'shares');
     if (!done) return;
-    noteDone(`Export ${form.name} ${start ? 'changed' : 'created'}.`);
+    noteDone(`Export ${form.name} ${start ? 'changed' : shares ? 'created and shared' : 'created'}.`);
     onClose();
   };
 
+  if (made) {
+    return (
+      <FormDialog opened onClose={onClose} title={<>Export <span className="mono">{made.name}</span> is created</>} lead="It is not shared yet." act="Share with account" back="Close" blocked={target.blocked} call={call} onSubmit={submit}>
+        {target.fields}
+      </FormDialog>
+    );
+  }
   return (
     <FormDialog
       opened
@@ -57,7 +75,7 @@ export function ExportDialog({ account, start, taken, onClose }: Props) {
       title={start ? <>Edit export <span className="mono">{start.name}</span></> : 'Create export'}
       lead={start && start.share_count > 0 ? `${start.share_count} ${start.share_count === 1 ? 'share depends' : 'shares depend'} on it. Importers of a subject that is no longer there get nothing.` : 'Nobody receives anything until an account imports it.'}
       act={start ? 'Save changes' : 'Create export'}
-      blocked={start && list.length === 0 ? 'Nothing is changed yet.' : null}
+      blocked={start && list.length === 0 ? 'Nothing is changed yet.' : shares ? target.blocked : null}
       call={call}
       onSubmit={submit}
     >
@@ -78,6 +96,8 @@ export function ExportDialog({ account, start, taken, onClose }: Props) {
       <PlainField label="Subject" mono subject value={form.subject} onChange={set('subject')} error={reasons.subject ?? shown('subject')} placeholder={form.type === 'stream' ? 'orders.eu.>' : 'quotes.get'} help="* is one token, > is the rest." />
       <PlainField label="Description" optional value={form.description} onChange={set('description')} help="Importers see it." />
       <CheckField checked={form.tokenRequired} onChange={set('tokenRequired')} text="Importers need a share" help="Without it, every account that knows this account’s public key and the subject can import." />
+      {!start && form.tokenRequired ? <CheckField checked={sharing} onChange={setSharing} text="Share it with an account now" /> : null}
+      {shares ? target.fields : null}
       {form.type === 'service' ? (
         <Choice
           label="Answers"

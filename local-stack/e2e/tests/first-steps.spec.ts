@@ -1,0 +1,44 @@
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, test } from '@playwright/test';
+import { seriousFindings } from '../support/axe.ts';
+import { countClicks } from '../support/clicks.ts';
+import { nats } from '../support/nats.ts';
+import { person, signUp } from '../support/person.ts';
+import { addresses } from '../support/stack.ts';
+
+test('sign-up to the first kept message takes six clicks; then a project and an account are made', async ({ page }) => {
+  const clicks = await countClicks(page);
+  const first = await signUp(page, person('first'), 'code');
+  await page.getByRole('button', { name: 'Create credential' }).click();
+  const download = page.waitForEvent('download');
+  await page.getByRole('button', { name: 'Download' }).click();
+  const creds = join(mkdtempSync(join(tmpdir(), 'penstock-first-')), 'first-app.creds');
+  await (await download).saveAs(creds);
+  await page.getByRole('button', { name: 'Done' }).click();
+  const cli = (...args: string[]) => nats(addresses().client, creds, ...args);
+  expect((await cli('rtt')).code).toBe(0);
+  await page.getByRole('button', { name: 'Create HELLO for me' }).click();
+  await expect(page.getByText('Waiting for the first message')).toBeVisible();
+  expect((await cli('pub', 'hello.world', 'first water')).code).toBe(0);
+  await expect(page.getByText('All four done')).toBeVisible();
+  expect(clicks()).toBe(6);
+
+  await page.getByRole('link', { name: 'Projects' }).click();
+  await page.getByRole('button', { name: 'Create project' }).click();
+  const form = page.getByRole('dialog');
+  await form.getByLabel('Name').fill('Shop');
+  await expect(form.getByText('write shop')).toBeVisible();
+  await form.getByLabel('Name').fill('shop');
+  await form.getByRole('button', { name: 'Create project' }).click();
+  await expect(form).toBeHidden();
+  await expect(page.getByText('No account yet.')).toBeVisible();
+  expect(await seriousFindings(page)).toEqual([]);
+  await page.getByRole('button', { name: 'Create account in shop' }).click();
+  await form.getByLabel('Name').fill('orders');
+  await form.getByRole('button', { name: 'Create account' }).click();
+  await expect(page.getByText('None of four done')).toBeVisible();
+  await expect(page.getByRole('navigation', { name: 'Breadcrumb' })).toContainText('orders');
+  expect(page.url()).not.toContain(first);
+});
