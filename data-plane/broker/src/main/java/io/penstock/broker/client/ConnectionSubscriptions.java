@@ -22,6 +22,9 @@ final class ConnectionSubscriptions {
     /** Queue group of the server itself. */
     private static final String RESERVED_QUEUE = "_sys_";
 
+    /** Prefix of the queue groups in which streams listen when there are gateways. */
+    private static final String STREAM_QUEUES = "_sys_penstock_";
+
     /** Subscriptions of a closed connection that leave the graph in one turn of the loop. */
     private static final int REMOVED_IN_A_TURN = 500;
 
@@ -71,7 +74,10 @@ final class ConnectionSubscriptions {
     }
 
     private static boolean isReserved(String queue) {
-        return queue != null && (queue.equals(RESERVED_QUEUE) || queue.charAt(0) == QueueRelay.MARK);
+        return queue != null
+                && (queue.equals(RESERVED_QUEUE)
+                        || queue.startsWith(STREAM_QUEUES)
+                        || queue.charAt(0) == QueueRelay.MARK);
     }
 
     private static int countTokens(String subject) {

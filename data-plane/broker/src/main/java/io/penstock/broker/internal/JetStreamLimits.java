@@ -11,6 +11,7 @@ import java.util.Map;
  * @param managed whether the account has a signing key for the control plane
  * @param pooled whether bytes, reservations and consumers count as one sum over all streams and nodes
  * @param restriction what the operator forbids the account
+ * @param regions where the account may store
  */
 public record JetStreamLimits(
         long memoryBytes,
@@ -26,7 +27,8 @@ public record JetStreamLimits(
         int minReplicas,
         boolean managed,
         boolean pooled,
-        Restriction restriction) {
+        Restriction restriction,
+        OpenRegions regions) {
 
     /** Without a minimum of replicas, and not managed. */
     public JetStreamLimits(
@@ -54,7 +56,8 @@ public record JetStreamLimits(
                 1,
                 false,
                 false,
-                Restriction.NONE);
+                Restriction.NONE,
+                OpenRegions.ALL);
     }
 
     /** With one replica by default. */
@@ -83,16 +86,24 @@ public record JetStreamLimits(
 
     /** These limits with the settings that the control plane gives an account. */
     public JetStreamLimits withPolicy(int newMinReplicas, boolean newManaged) {
-        return with(newMinReplicas, newManaged, pooled, restriction);
+        return with(newMinReplicas, newManaged, pooled, restriction, regions);
     }
 
     /** These limits with the settings that follow from a tenant's plan. */
     public JetStreamLimits withPlan(boolean newPooled, Restriction newRestriction) {
-        return with(minReplicas, managed, newPooled, newRestriction);
+        return with(minReplicas, managed, newPooled, newRestriction, regions);
+    }
+
+    public JetStreamLimits withRegions(OpenRegions newRegions) {
+        return with(minReplicas, managed, pooled, restriction, newRegions);
     }
 
     private JetStreamLimits with(
-            int newMinReplicas, boolean newManaged, boolean newPooled, Restriction newRestriction) {
+            int newMinReplicas,
+            boolean newManaged,
+            boolean newPooled,
+            Restriction newRestriction,
+            OpenRegions newRegions) {
         return new JetStreamLimits(
                 memoryBytes,
                 storageBytes,
@@ -107,6 +118,7 @@ public record JetStreamLimits(
                 newMinReplicas,
                 newManaged,
                 newPooled,
-                newRestriction);
+                newRestriction,
+                newRegions);
     }
 }

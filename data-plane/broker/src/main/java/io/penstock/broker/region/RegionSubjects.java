@@ -13,6 +13,6 @@ public final class RegionSubjects {
             return !subject.startsWith("CONSUMER.MSG.NEXT.", API.length())
                     && !subject.startsWith("DIRECT.GET.", API.length());
         }
-        return subject.startsWith("$JSC.") || subject.startsWith("$NRG.");
+        return subject.startsWith("$NRG.");
     }
 }

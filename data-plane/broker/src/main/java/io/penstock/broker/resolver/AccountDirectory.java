@@ -3,6 +3,7 @@ package io.penstock.broker.resolver;
 import io.penstock.broker.Account;
 import io.penstock.broker.AccountRegistry;
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.broker.internal.OpenRegions;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.sharing.Sharing;
 import io.penstock.broker.sharing.SharingSpec;
@@ -288,6 +289,7 @@ public final class AccountDirectory {
         account.restrict(account.isSystem() ? Restriction.NONE : Restriction.of(claims.tags()));
         account.updateLimits(ClaimsToAccount.limits(claims, account.isSystem() ? RateLimits.NONE : rates));
         account.updateMappings(mappings);
+        account.setRegionLocal(OpenRegions.of(claims.tags()).local());
         account.updateTraceSampling(ClaimsToAccount.traceSampling(claims));
         loaded.put(key, now);
         sharing.declare(key, shares);

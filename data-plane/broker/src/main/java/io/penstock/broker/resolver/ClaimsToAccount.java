@@ -3,6 +3,7 @@ package io.penstock.broker.resolver;
 import io.penstock.broker.AccountLimits;
 import io.penstock.broker.Management;
 import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.broker.internal.OpenRegions;
 import io.penstock.broker.internal.Restriction;
 import io.penstock.broker.sharing.ExportConfig;
 import io.penstock.broker.sharing.ExportConfig.ResponseType;
@@ -90,7 +91,8 @@ final class ClaimsToAccount {
                         key.isScoped() && Management.ROLE.equals(key.scope().role()));
         return jetStream(limits.jetStream(), tiers, replicas(claims, DEFAULT_REPLICAS))
                 .withPolicy(replicas(claims, MIN_REPLICAS), managed)
-                .withPlan(claims.tags().contains(POOLED), Restriction.of(claims.tags()));
+                .withPlan(claims.tags().contains(POOLED), Restriction.of(claims.tags()))
+                .withRegions(OpenRegions.of(claims.tags()));
     }
 
     /** Claims have no field for it, and other servers and tools pass a tag on untouched. */
