@@ -1,0 +1,126 @@
+package io.penstock.movein;
+
+import io.penstock.movein.link.Link;
+import io.penstock.movein.link.LinkSetup;
+import io.penstock.movein.move.CutOver;
+import io.penstock.movein.move.Mirror;
+import io.penstock.movein.plan.Amounts;
+import io.penstock.movein.plan.Marks;
+import io.penstock.movein.plan.Side;
+import io.penstock.movein.plan.StreamMove;
+import io.penstock.movein.server.MoveException;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+
+/** Carries a plan out: links the servers, mirrors all streams, then cuts them over one by one. */
+final class Mover {
+    private final CutOver.Setting setting;
+    private final Report report;
+    private final Map<String, Optional<Duration>> pauses = new LinkedHashMap<>();
+
+    /** Held during a cut-over. Ctrl-C waits for it, so that no stream is left without writes. */
+    private final ReentrantLock cutting = new ReentrantLock(true);
+
+    Mover(CutOver.Setting setting, Report report) {
+        this.setting = setting;
+        this.report = report;
+    }
+
+    void link(LinkSetup setup, Duration limit) {
+        setup.apply();
+        report.say("\nWaiting for the link ...");
+        if (!setting.link().await(limit)) {
+            throw new MoveException("the origin has not linked to the target. Its log says why; look for \"leafnode\"");
+        }
+        report.say("The origin is linked to the target.");
+    }
+
+    void move(List<StreamMove> moves, Side origin, Side target, boolean mirrorOnly) {
+        if (moves.stream().anyMatch(move -> move.isQueue() && move.awaitsCutOver())
+                && setting.link().carriesAcks()) {
+            throw new MoveException("the link carries acknowledgements to the origin, where they would remove messages"
+                    + " of moved queues. Add deny_imports: [\"$JS.ACK.>\"] to its remote and restart the origin");
+        }
+        // Streams that an earlier run left half-way are finished first, whatever this run is to do.
+        List<StreamMove> begun = moves.stream().filter(move -> Marks.isStopped(move.origin())).toList();
+        List<StreamMove> rest = moves.stream().filter(move -> !Marks.isStopped(move.origin())).toList();
+        Thread hook = new Thread(this::awaitCutOver);
+        Runtime.getRuntime().addShutdownHook(hook);
+        try {
+            for (StreamMove move : begun) {
+                startMirror(move, origin, target);
+                cutOver(move);
+            }
+            rest.forEach(move -> startMirror(move, origin, target));
+            for (StreamMove move : rest) {
+                if (isMirrored(move)) {
+                    mirror(move).catchUp();
+                    report.say(move.name() + ": the mirror is current");
+                }
+            }
+            if (!mirrorOnly) {
+                rest.forEach(this::cutOver);
+            }
+        } finally {
+            report.pauses(pauses);
+            removeHook(hook);
+        }
+        report.say(
+                mirrorOnly
+                        ? "\nRun the command without --mirror-only to cut over."
+                        : "\n" + Amounts.count(moves.size(), "stream")
+                                + " moved. Connect consumers and the clients of buckets to the target now. Publishers"
+                                + " reach it over the link until you move them.");
+    }
+
+    private static boolean isMirrored(StreamMove move) {
+        return move.method() == StreamMove.Method.MIRROR && move.awaitsCutOver();
+    }
+
+    private Mirror mirror(StreamMove move) {
+        return new Mirror(setting.origin(), setting.target(), move, report::say);
+    }
+
+    private void startMirror(StreamMove move, Side origin, Side target) {
+        if (isMirrored(move)) {
+            String api = move.target().at("/config/mirror/external/api").asText(Link.apiFor(move.origin(), origin, target));
+            setting.link().relay(api, move.name());
+            if (move.stage() == StreamMove.Stage.NEW) {
+                mirror(move).create(api);
+            }
+        }
+    }
+
+    private void cutOver(StreamMove move) {
+        if (isMirrored(move) && !Marks.isStopped(move.origin())) {
+            mirror(move).catchUp();
+        }
+        cutting.lock();
+        try {
+            pauses.put(move.name(), new CutOver(setting, move).run());
+        } finally {
+            cutting.unlock();
+        }
+    }
+
+    /** Keeps the lock, so that no further cut-over begins before the process ends. */
+    @SuppressWarnings("LockNotBeforeTry")
+    private void awaitCutOver() {
+        if (cutting.isLocked()) {
+            report.say("Finishing this stream first ...");
+        }
+        cutting.lock();
+    }
+
+    private static void removeHook(Thread hook) {
+        try {
+            Runtime.getRuntime().removeShutdownHook(hook);
+        } catch (IllegalStateException _) {
+            // The process is ending.
+        }
+    }
+}

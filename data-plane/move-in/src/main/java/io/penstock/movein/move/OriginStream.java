@@ -1,0 +1,117 @@
+package io.penstock.movein.move;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.nats.client.impl.Headers;
+import io.penstock.movein.plan.ConsumerMove;
+import io.penstock.movein.plan.Marks;
+import io.penstock.movein.plan.StreamConfigs;
+import io.penstock.movein.server.Deadline;
+import io.penstock.movein.server.MoveException;
+import io.penstock.movein.server.Server;
+import io.penstock.protocol.jetstream.JsError;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** All changes that the command makes at the origin. None removes a message, a consumer or a stream. */
+final class OriginStream {
+    private static final Duration POLL = Duration.ofMillis(50);
+    private static final Pattern LAST_SEQUENCE = Pattern.compile("wrong last sequence: (\\d{1,18})");
+
+    private final Server origin;
+    private final String name;
+
+    OriginStream(Server origin, String name) {
+        this.origin = origin;
+        this.name = name;
+    }
+
+    JsonNode info() {
+        return origin.stream(name);
+    }
+
+    List<JsonNode> consumers() {
+        return origin.consumers(name).stream().filter(ConsumerMove::moves).toList();
+    }
+
+    /**
+     * Pauses the consumers and gives their workers time to acknowledge.
+     *
+     * @param whole whether to wait also when nothing is pending
+     */
+    void pauseConsumers(Duration settle, boolean whole) {
+        List<JsonNode> consumers = consumers();
+        for (JsonNode consumer : consumers) {
+            if (!consumer.path("paused").asBoolean()) {
+                TargetConsumers.pause(origin, consumer, Marks.PAUSED_UNTIL.toString());
+            }
+        }
+        Deadline deadline = Deadline.in(settle);
+        while (!consumers.isEmpty() && (whole || awaitsAcks()) && deadline.pause(POLL)) {
+            // The workers are finishing what they have.
+        }
+    }
+
+    private boolean awaitsAcks() {
+        return consumers().stream()
+                .anyMatch(consumer -> consumer.path("num_ack_pending").asLong() > 0);
+    }
+
+    /** Takes the stream's subjects away, unless an earlier run has. Answers when that happened. */
+    Instant stopWrites() {
+        JsonNode info = info();
+        return Marks.stoppedAt(Marks.isStopped(info) ? info : update(StreamConfigs.stopped(info, Instant.now())));
+    }
+
+    /**
+     * The last sequence, including publishes that were still queued when the subjects were taken away. A publish that must be
+     * refused goes through the same queue, so its answer comes after theirs.
+     */
+    long lastSequence(boolean acknowledges) {
+        Headers impossible = new Headers().put("Nats-Expected-Last-Sequence", Long.toString(1L << 62));
+        Deadline deadline = Deadline.in(origin.timeout());
+        long told = 0;
+        while (acknowledges) {
+            JsonNode error = Server.parse(
+                            origin.request(StreamConfigs.parkedSubject(name), impossible, new byte[0], origin.timeout()))
+                    .path("error");
+            // A cluster leaves the number out while publishes are being replicated.
+            if (error.isObject() && error.path("err_code").asInt() != JsError.STREAM_WRONG_LAST_SEQUENCE_CONSTANT.code()) {
+                Matcher number = LAST_SEQUENCE.matcher(error.path("description").asText());
+                told = number.find() ? Long.parseLong(number.group(1)) : 0;
+                break;
+            }
+            if (!deadline.pause(POLL)) {
+                throw new MoveException("the origin does not answer on " + StreamConfigs.parkedSubject(name)
+                        + "; the user needs the permission to publish there");
+            }
+        }
+        long stored = info().at("/state/last_seq").asLong();
+        while (stored < told) {
+            if (!deadline.pause(POLL)) {
+                throw new MoveException("the origin has accepted sequence " + told + " but not stored it");
+            }
+            stored = info().at("/state/last_seq").asLong();
+        }
+        return stored;
+    }
+
+    /** Undoes {@link #stopWrites} and {@link #pauseConsumers}. */
+    void resume() {
+        JsonNode info = info();
+        if (Marks.isStopped(info)) {
+            update(StreamConfigs.resumed(info));
+        }
+        consumers().stream().filter(Marks::isHeld).forEach(consumer -> TargetConsumers.pause(origin, consumer, null));
+    }
+
+    void markMoved() {
+        update(StreamConfigs.moved(info(), Instant.now()));
+    }
+
+    private JsonNode update(JsonNode config) {
+        return origin.api("STREAM.UPDATE." + name, config);
+    }
+}

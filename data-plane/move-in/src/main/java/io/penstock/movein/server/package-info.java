@@ -1,0 +1,2 @@
+/** Connections to the origin and the target, and their JetStream API. */
+package io.penstock.movein.server;
