@@ -162,14 +162,15 @@ public final class Main implements Callable<Integer> {
             report.side("Origin", old);
             report.side("Target", own);
             Plan plan = Plan.of(
-                    old, own, new Plan.Choice(names(only), names(skipped), replicas == null ? 0 : replicas, ignoreLimits));
+                    old,
+                    own,
+                    new Plan.Choice(names(only), names(skipped), replicas == null ? 0 : replicas, ignoreLimits));
             List<String> obstacles = new ArrayList<>(plan.obstacles());
             plan.moves().stream()
                     .filter(move -> move.stage() == StreamMove.Stage.NEW)
                     .forEach(move -> Survey.refusal(target, move).ifPresent(obstacles::add));
             report.plan(plan);
-            boolean finished = !plan.moves().isEmpty()
-                    && plan.moves().stream().noneMatch(StreamMove::awaitsCutOver);
+            boolean finished = !plan.moves().isEmpty() && plan.moves().stream().noneMatch(StreamMove::awaitsCutOver);
             LinkSetup setup = null;
             String originAccount = account != null ? account.strip() : old.account();
             if (finished || link.isUp()) {

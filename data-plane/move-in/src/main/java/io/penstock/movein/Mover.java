@@ -46,8 +46,10 @@ final class Mover {
                     + " of moved queues. Add deny_imports: [\"$JS.ACK.>\"] to its remote and restart the origin");
         }
         // Streams that an earlier run left half-way are finished first, whatever this run is to do.
-        List<StreamMove> begun = moves.stream().filter(move -> Marks.isStopped(move.origin())).toList();
-        List<StreamMove> rest = moves.stream().filter(move -> !Marks.isStopped(move.origin())).toList();
+        List<StreamMove> begun =
+                moves.stream().filter(move -> Marks.isStopped(move.origin())).toList();
+        List<StreamMove> rest =
+                moves.stream().filter(move -> !Marks.isStopped(move.origin())).toList();
         Thread hook = new Thread(this::awaitCutOver);
         Runtime.getRuntime().addShutdownHook(hook);
         try {
@@ -87,7 +89,8 @@ final class Mover {
 
     private void startMirror(StreamMove move, Side origin, Side target) {
         if (isMirrored(move)) {
-            String api = move.target().at("/config/mirror/external/api").asText(Link.apiFor(move.origin(), origin, target));
+            String api =
+                    move.target().at("/config/mirror/external/api").asText(Link.apiFor(move.origin(), origin, target));
             setting.link().relay(api, move.name());
             if (move.stage() == StreamMove.Stage.NEW) {
                 mirror(move).create(api);

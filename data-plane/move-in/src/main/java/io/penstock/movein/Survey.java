@@ -26,7 +26,8 @@ final class Survey {
 
     static Side of(Server server, boolean withConsumers) {
         ServerInfo info = server.nats().getServerInfo();
-        if (!info.isJetStreamAvailable() && Objects.toString(info.getCluster(), "").isEmpty()) {
+        if (!info.isJetStreamAvailable()
+                && Objects.toString(info.getCluster(), "").isEmpty()) {
             throw new MoveException("the " + server.role() + " does not run JetStream");
         }
         JsonNode usage = server.api("INFO", null);
@@ -51,7 +52,8 @@ final class Survey {
     /** Why the target would refuse a stream's configuration. It judges an update before it finds that the stream does not exist. */
     static Optional<String> refusal(Server target, StreamMove move) {
         String unused = "MOVE_IN_CHECK_" + NUID.nextGlobal();
-        ObjectNode config = StreamConfigs.atTarget(move.origin(), move.replicas()).put("name", unused);
+        ObjectNode config =
+                StreamConfigs.atTarget(move.origin(), move.replicas()).put("name", unused);
         try {
             target.api("STREAM.UPDATE." + unused, config);
             return Optional.empty();

@@ -35,7 +35,8 @@ public record LeafConfig(List<URI> urls, Path creds, Path ca, String account) {
         List<String> lines = new ArrayList<>();
         lines.add(urls.stream().map(url -> quoted(url.toString())).collect(Collectors.joining(", ", "urls: [", "]")));
         if (creds != null) {
-            lines.add("credentials: " + quoted(creds.toAbsolutePath().normalize().toString()));
+            lines.add(
+                    "credentials: " + quoted(creds.toAbsolutePath().normalize().toString()));
         }
         if (ca != null) {
             lines.add("tls { ca_file: " + quoted(ca.toAbsolutePath().normalize().toString()) + " }");

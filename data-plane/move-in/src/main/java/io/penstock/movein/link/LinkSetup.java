@@ -26,7 +26,8 @@ public final class LinkSetup {
         this.origin = origin;
         this.local = local;
         this.edits = local != null && local.takesInclude();
-        this.file = edits ? local.included() : folder.toAbsolutePath().normalize().resolve(LocalServer.INCLUDED);
+        this.file =
+                edits ? local.included() : folder.toAbsolutePath().normalize().resolve(LocalServer.INCLUDED);
     }
 
     private boolean reloads() {
@@ -40,8 +41,10 @@ public final class LinkSetup {
                 + (edits ? ", and includes it in " + local.configuration() : "")
                 + (reloads() ? ", and reloads the server." : "."));
         if (local != null && !edits) {
-            steps.add(local.configuration() + " has a leafnodes block or is JSON, so it is not edited. Add this entry to"
-                    + " leafnodes.remotes:\n" + Endpoint.withoutSecrets(config.remote()).indent(4).stripTrailing());
+            steps.add(
+                    local.configuration() + " has a leafnodes block or is JSON, so it is not edited. Add this entry to"
+                            + " leafnodes.remotes:\n"
+                            + Endpoint.withoutSecrets(config.remote()).indent(4).stripTrailing());
         } else if (!edits) {
             steps.add("Copy that file next to the origin's configuration, and add the line: include \""
                     + LocalServer.INCLUDED + "\"\nIf the configuration has a leafnodes block, add the file's entry of"

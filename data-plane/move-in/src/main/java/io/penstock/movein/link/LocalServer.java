@@ -16,7 +16,8 @@ public final class LocalServer {
 
     private static final Pattern COMMENT = Pattern.compile("(?m)(^|\\s)(#|//).*$");
     private static final Pattern LEAFNODES = Pattern.compile("(?i)(^|[\\s,;{\"'])leaf(nodes)?[\"']?\\s*[:=]?\\s*\\{");
-    private static final Pattern INCLUDE = Pattern.compile("(?im)(?:^|[\\s{])include\\s+(?:\"([^\"]+)\"|'([^']+)'|([^\\s;}]+))");
+    private static final Pattern INCLUDE =
+            Pattern.compile("(?im)(?:^|[\\s{])include\\s+(?:\"([^\"]+)\"|'([^']+)'|([^\\s;}]+))");
     private static final int MAX_INCLUDE_DEPTH = 8;
 
     private final Path configuration;
@@ -85,8 +86,7 @@ public final class LocalServer {
                         .resolveSibling(includedName(found))
                         .normalize()
                         .equals(included()))) {
-            Files.writeString(
-                    configuration, "\ninclude \"" + INCLUDED + "\"\n", StandardOpenOption.APPEND);
+            Files.writeString(configuration, "\ninclude \"" + INCLUDED + "\"\n", StandardOpenOption.APPEND);
         }
     }
 
@@ -114,7 +114,8 @@ public final class LocalServer {
         return ProcessHandle.of(Long.parseLong(text))
                 .filter(process -> process.info()
                         .command()
-                        .map(command -> Path.of(command).getFileName().toString().contains("nats-server"))
+                        .map(command ->
+                                Path.of(command).getFileName().toString().contains("nats-server"))
                         .orElse(false))
                 .orElseThrow(() -> new MoveException(
                         "process " + text + " of " + pidFile + " is not a running nats-server that this user may see"));

@@ -81,10 +81,12 @@ final class Backup implements AutoCloseable {
         String subject = ask(target, request, "$JS.API." + request, Server.bytes(body), target.timeout())
                 .path("deliver_subject")
                 .asText();
-        ByteBuffer chunk = ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, target.nats().getMaxPayload()));
+        ByteBuffer chunk =
+                ByteBuffer.allocate((int) Math.min(CHUNK_BYTES, target.nats().getMaxPayload()));
         file.position(0);
         while (file.read(chunk.clear()) > 0) {
-            Message answer = target.request(subject, null, Arrays.copyOf(chunk.array(), chunk.position()), target.timeout());
+            Message answer =
+                    target.request(subject, null, Arrays.copyOf(chunk.array(), chunk.position()), target.timeout());
             if (answer == null) {
                 throw new MoveException(name + ": the target stopped answering during the restore");
             }

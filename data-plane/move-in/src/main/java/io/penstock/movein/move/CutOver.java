@@ -75,7 +75,8 @@ public final class CutOver {
         Instant stopped;
         try {
             if (!Marks.isStopped(move.origin()) && setting.pausesConsumers) {
-                // Until the end of this time a queue keeps its messages, and with them the ids that publishers may repeat.
+                // Until the end of this time a queue keeps its messages, and with them the ids that publishers may
+                // repeat.
                 origin.pauseConsumers(setting.settle, move.isQueue());
                 say("consumers paused at the origin");
             }

@@ -50,7 +50,8 @@ public final class Mirror {
             near = Deadline.in(NEAR);
             await(origin.stream(name).at("/state/last_seq").asLong(), true);
         } while (near.passed());
-        if (state(target).path("messages").asLong() > state(origin).path("messages").asLong()) {
+        if (state(target).path("messages").asLong()
+                > state(origin).path("messages").asLong()) {
             removeDeleted();
         }
     }
@@ -85,7 +86,8 @@ public final class Mirror {
             }
             if (!deadline.pause(Duration.ofMillis(poll))) {
                 throw new MoveException("%s: the mirror stands at sequence %d of %d: %s"
-                        .formatted(name, last, sequence, error.isEmpty() ? "check the link in the origin's log" : error));
+                        .formatted(
+                                name, last, sequence, error.isEmpty() ? "check the link in the origin's log" : error));
             }
         }
     }
@@ -107,7 +109,8 @@ public final class Mirror {
         JsonNode copy = state(target);
         JsonNode whole = state(origin);
         if (!copy.path("messages").equals(whole.path("messages"))
-                || (copy.path("messages").asLong() > 0 && !copy.path("first_seq").equals(whole.path("first_seq")))) {
+                || (copy.path("messages").asLong() > 0
+                        && !copy.path("first_seq").equals(whole.path("first_seq")))) {
             removeDeleted();
             copy = state(target);
             whole = state(origin);
@@ -136,7 +139,8 @@ public final class Mirror {
     private void removeDeleted() {
         JsonNode copy = state(target);
         JsonNode whole = state(origin);
-        long first = Math.min(whole.path("first_seq").asLong(), copy.path("last_seq").asLong() + 1);
+        long first =
+                Math.min(whole.path("first_seq").asLong(), copy.path("last_seq").asLong() + 1);
         if (copy.path("messages").asLong() > 0 && first > copy.path("first_seq").asLong()) {
             target.api("STREAM.PURGE." + name, Server.object().put("seq", first));
             copy = state(target);
@@ -145,7 +149,8 @@ public final class Mirror {
             return;
         }
         JsonNode here = stateWithDeleted(target);
-        Set<Long> gone = here.path("deleted").valueStream().map(JsonNode::asLong).collect(Collectors.toSet());
+        Set<Long> gone =
+                here.path("deleted").valueStream().map(JsonNode::asLong).collect(Collectors.toSet());
         stateWithDeleted(origin)
                 .path("deleted")
                 .valueStream()
@@ -158,7 +163,9 @@ public final class Mirror {
 
     private void delete(long sequence) {
         try {
-            target.api("STREAM.MSG.DELETE." + name, Server.object().put("seq", sequence).put("no_erase", true));
+            target.api(
+                    "STREAM.MSG.DELETE." + name,
+                    Server.object().put("seq", sequence).put("no_erase", true));
         } catch (RefusedException e) {
             // The mirror's own limits may have removed it meanwhile.
             if (!e.is(JsError.SEQUENCE_NOT_FOUND) && !e.description().contains("no message found")) {

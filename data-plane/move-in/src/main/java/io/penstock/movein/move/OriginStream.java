@@ -74,11 +74,12 @@ final class OriginStream {
         Deadline deadline = Deadline.in(origin.timeout());
         long told = 0;
         while (acknowledges) {
-            JsonNode error = Server.parse(
-                            origin.request(StreamConfigs.parkedSubject(name), impossible, new byte[0], origin.timeout()))
+            JsonNode error = Server.parse(origin.request(
+                            StreamConfigs.parkedSubject(name), impossible, new byte[0], origin.timeout()))
                     .path("error");
             // A cluster leaves the number out while publishes are being replicated.
-            if (error.isObject() && error.path("err_code").asInt() != JsError.STREAM_WRONG_LAST_SEQUENCE_CONSTANT.code()) {
+            if (error.isObject()
+                    && error.path("err_code").asInt() != JsError.STREAM_WRONG_LAST_SEQUENCE_CONSTANT.code()) {
                 Matcher number = LAST_SEQUENCE.matcher(error.path("description").asText());
                 told = number.find() ? Long.parseLong(number.group(1)) : 0;
                 break;

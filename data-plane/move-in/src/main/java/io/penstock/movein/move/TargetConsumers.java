@@ -35,10 +35,14 @@ final class TargetConsumers {
                 target.api("CONSUMER.CREATE." + stream + "." + name, request.set("config", move.config()));
             }
             if (move.resetTo() > 0) {
-                target.api("CONSUMER.RESET." + stream + "." + name, Server.object().put("seq", move.resetTo()));
+                target.api(
+                        "CONSUMER.RESET." + stream + "." + name, Server.object().put("seq", move.resetTo()));
             }
             boolean pausedByOwner = consumer.path("paused").asBoolean() && !Marks.isHeld(consumer);
-            pause(target, consumer, pausedByOwner ? consumer.at("/config/pause_until").asText() : null);
+            pause(
+                    target,
+                    consumer,
+                    pausedByOwner ? consumer.at("/config/pause_until").asText() : null);
         }
     }
 

@@ -33,15 +33,20 @@ final class AccountRoom {
     /** @param leastReplicas what the account may raise the replicas of new streams to */
     static List<String> shortages(List<StreamMove> moves, Side target, int leastReplicas) {
         AccountRoom room = new AccountRoom(target);
-        List<StreamMove> coming = moves.stream().filter(StreamMove::awaitsCutOver).toList();
+        List<StreamMove> coming =
+                moves.stream().filter(StreamMove::awaitsCutOver).toList();
         List<String> names = coming.stream().map(StreamMove::name).toList();
         for (JsonNode stream : target.streams()) {
             if (!names.contains(StreamConfigs.name(stream))) {
-                room.add(stream, replicasOf(stream), stream.at("/state/consumer_count").asLong());
+                room.add(
+                        stream,
+                        replicasOf(stream),
+                        stream.at("/state/consumer_count").asLong());
             }
         }
         for (StreamMove move : coming) {
-            int replicas = room.replicasFor(Math.max(Math.max(leastReplicas, move.replicas()), replicasOf(move.target())));
+            int replicas =
+                    room.replicasFor(Math.max(Math.max(leastReplicas, move.replicas()), replicasOf(move.target())));
             if (replicas == 0) {
                 room.shortages.add("%s: the account has no tier for %s. Use --replicas."
                         .formatted(move.name(), Amounts.count(move.replicas(), "replica")));
@@ -125,7 +130,11 @@ final class AccountRoom {
         JsonNode limits = limits(tier);
         String account = tiered ? "Tier " + tier + " of the account" : "The account";
         checkCount(account, "stream", need.streams, limits.path("max_streams").asLong());
-        checkCount(account, "consumer", need.consumers, limits.path("max_consumers").asLong());
+        checkCount(
+                account,
+                "consumer",
+                need.consumers,
+                limits.path("max_consumers").asLong());
         checkBytes(account, "storage", need.storage, limits.path("max_storage").asLong(-1));
         checkBytes(account, "memory", need.memory, limits.path("max_memory").asLong(-1));
     }

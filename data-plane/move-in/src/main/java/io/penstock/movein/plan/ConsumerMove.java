@@ -41,12 +41,15 @@ public record ConsumerMove(ObjectNode config, long resetTo) {
                             .asLong()
                     > 0;
             // A consumer that was reset has a floor although it has delivered nothing.
-            boolean behindStart = floor > 0 && floor >= config.path("opt_start_seq").asLong();
-            return new ConsumerMove(config, behindStart && (started || !policy.equals("by_start_time")) ? floor + 1 : 0);
+            boolean behindStart =
+                    floor > 0 && floor >= config.path("opt_start_seq").asLong();
+            return new ConsumerMove(
+                    config, behindStart && (started || !policy.equals("by_start_time")) ? floor + 1 : 0);
         }
         if (floor == 0 && policy.equals("new")) {
             config.put("deliver_policy", "by_start_time").set("opt_start_time", consumer.get("created"));
-        } else if (policy.equals("new") || consumer.at("/delivered/consumer_seq").asLong() > 0) {
+        } else if (policy.equals("new")
+                || consumer.at("/delivered/consumer_seq").asLong() > 0) {
             config.put("deliver_policy", "by_start_sequence").put("opt_start_seq", floor + 1);
         }
         return new ConsumerMove(config, 0);

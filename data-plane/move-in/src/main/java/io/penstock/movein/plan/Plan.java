@@ -131,9 +131,11 @@ public record Plan(List<StreamMove> moves, List<String> obstacles, List<String> 
         if (move.replicas() > 1 && !target.clustered()) {
             obstacles.add(name + ": the target is a single node. Use --replicas 1.");
         }
-        if (move.method() == StreamMove.Method.BACKUP && config.path("storage").asText().equals("memory") && !origin.isAtLeast(15)) {
-                obstacles.add(name + ": it has to move by backup, and nats-server before 2.15 cannot back up a"
-                        + " memory stream. Upgrade the origin, or let the workers empty it and use --skip.");
+        if (move.method() == StreamMove.Method.BACKUP
+                && config.path("storage").asText().equals("memory")
+                && !origin.isAtLeast(15)) {
+            obstacles.add(name + ": it has to move by backup, and nats-server before 2.15 cannot back up a"
+                    + " memory stream. Upgrade the origin, or let the workers empty it and use --skip.");
         }
         if (config.hasNonNull("placement") && !config.path("placement").isEmpty()) {
             notes.add(name + ": its placement names servers of the origin and is left out.");
@@ -155,8 +157,11 @@ public record Plan(List<StreamMove> moves, List<String> obstacles, List<String> 
             } else if (ConsumerMove.moves(consumer)
                     && move.method() == StreamMove.Method.MIRROR
                     && !ConsumerMove.keepsPolicy(consumer)) {
-                notes.add("%s: its deliver policy %s is replaced by a start position. Applications must not declare it anew."
-                        .formatted(name, consumer.at("/config/deliver_policy").asText()));
+                notes.add(
+                        "%s: its deliver policy %s is replaced by a start position. Applications must not declare it anew."
+                                .formatted(
+                                        name,
+                                        consumer.at("/config/deliver_policy").asText()));
             }
         }
         if (!move.consumers().isEmpty() && !origin.canPauseConsumers()) {

@@ -81,7 +81,10 @@ public final class StreamConfigs {
     /** @param api the prefix under which the target reaches the origin's JetStream */
     public static ObjectNode mirror(JsonNode origin, int replicas, String api) {
         ObjectNode config = atTarget(origin, replicas).remove(ONLY_AFTER_PROMOTION);
-        config.putObject("mirror").put("name", name(origin)).putObject("external").put("api", api);
+        config.putObject("mirror")
+                .put("name", name(origin))
+                .putObject("external")
+                .put("api", api);
         return config;
     }
 

@@ -76,8 +76,7 @@ public record Endpoint(List<URI> urls, Login login, Tls tls, String inboxPrefix)
     }
 
     boolean wantsTls() {
-        return tls.isSet()
-                || Stream.of("tls", "wss").anyMatch(urls.getFirst().getScheme()::equals);
+        return tls.isSet() || Stream.of("tls", "wss").anyMatch(urls.getFirst().getScheme()::equals);
     }
 
     String shown() {

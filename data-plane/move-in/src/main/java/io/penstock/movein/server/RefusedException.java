@@ -12,7 +12,11 @@ public final class RefusedException extends MoveException {
 
     RefusedException(String role, String request, JsonNode error) {
         super("the %s refused %s: %s (%d)"
-                .formatted(role, request, error.path("description").asText(), error.path("err_code").asInt()));
+                .formatted(
+                        role,
+                        request,
+                        error.path("description").asText(),
+                        error.path("err_code").asInt()));
         this.code = error.path("err_code").asInt();
         this.description = error.path("description").asText();
     }

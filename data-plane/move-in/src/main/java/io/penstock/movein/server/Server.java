@@ -13,6 +13,7 @@ import io.nats.client.impl.Headers;
 import io.penstock.protocol.jetstream.JsError;
 import java.io.IOException;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,12 +53,14 @@ public final class Server implements AutoCloseable {
                 if (!Objects.toString(cause.get(), "").contains("SSL required by server")) {
                     throw e;
                 }
+                cause.set(null);
                 return new Server(role, Nats.connect(options(endpoint, true, cause)), timeout);
             }
         } catch (IOException | IllegalArgumentException | IllegalStateException e) {
             String why = Objects.toString(cause.get(), e.getMessage());
             throw new MoveException(
-                    "cannot connect to the %s at %s: %s".formatted(role, endpoint.shown(), Endpoint.withoutSecrets(why)),
+                    "cannot connect to the %s at %s: %s"
+                            .formatted(role, endpoint.shown(), Endpoint.withoutSecrets(why)),
                     e);
         } catch (InterruptedException e) {
             throw MoveException.interrupted(e);
@@ -69,7 +72,8 @@ public final class Server implements AutoCloseable {
                 .servers(endpoint.urls().stream().map(URI::toString).toArray(String[]::new))
                 .connectionName("penstock move-in")
                 .connectionTimeout(ATTEMPT)
-                .hostnameResolveMode(Options.HostnameResolveMode.Unresolved)
+                // This mode keeps the host's name for the TLS handshake.
+                .hostnameResolveMode(Options.HostnameResolveMode.HappyEyeballs)
                 .ignoreDiscoveredServers()
                 .maxReconnects(-1)
                 .reconnectWait(RETRY)
@@ -88,7 +92,11 @@ public final class Server implements AutoCloseable {
                         while (root.getCause() != null) {
                             root = root.getCause();
                         }
-                        cause.set(Objects.toString(root.getMessage(), root.toString()));
+                        cause.compareAndSet(
+                                null,
+                                root instanceof UnknownHostException
+                                        ? "unknown host"
+                                        : Objects.toString(root.getMessage(), root.toString()));
                     }
                 });
         endpoint.login().apply(options);

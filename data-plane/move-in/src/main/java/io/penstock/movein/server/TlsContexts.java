@@ -98,7 +98,8 @@ final class TlsContexts {
     private static PrivateKey privateKey(Path file, PublicKey own) throws GeneralSecurityException, IOException {
         try (PemReader reader = new PemReader(Files.newBufferedReader(Endpoint.readable(file)))) {
             for (PemObject pem = reader.readPemObject(); pem != null; pem = reader.readPemObject()) {
-                if (!pem.getType().matches("(RSA |EC )?PRIVATE KEY") || !pem.getHeaders().isEmpty()) {
+                if (!pem.getType().matches("(RSA |EC )?PRIVATE KEY")
+                        || !pem.getHeaders().isEmpty()) {
                     continue;
                 }
                 byte[] pkcs8 = pem.getType().equals("PRIVATE KEY")
