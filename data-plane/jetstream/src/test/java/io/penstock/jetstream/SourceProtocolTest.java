@@ -176,6 +176,39 @@ class SourceProtocolTest {
     }
 
     @Test
+    void leavesOutWhatAnExternalOriginSendsBeyondTheFilter() {
+        accept(api.take());
+        node.client.deliver(deliver, "other.a", "$JS.ACK.hub.hash.O.c.1.1.1.1.0", new byte[0], new byte[] {'x'});
+        deliver(2, 2);
+        assertThat(Stored.payloads(node.stream("T"))).containsExactly("2");
+    }
+
+    @Test
+    void asksInTheFirstTickAfterTheOriginIsBack() {
+        api.close();
+        for (int ticksAway = 12; ticksAway < 16; ticksAway++) {
+            node.loop.advance(ticksAway * SECOND / 4);
+            TestingNode.Inbox back = node.inbox("far.API.>");
+            node.loop.advance(SECOND / 4);
+            assertThat(back.messages).hasSize(1);
+            back.close();
+        }
+    }
+
+    @Test
+    void aMirrorPassesMessagesThatWereDeletedFromTheEndOfItsOrigin() {
+        TestingNode.Inbox near = node.inbox("near.API.>");
+        node.createStream("M", json("'mirror':{'name':'O','external':{'api':'near.API','deliver':'near.in'}}"));
+        accept(near.take());
+        deliver(1, 1);
+        control(null, "Nats-Last-Consumer: 0\r\nNats-Last-Stream: 9\r\n");
+        control(null, "Nats-Last-Consumer: 1\r\nNats-Last-Stream: 4\r\n");
+        assertThat(node.stream("M").machine().store().state().lastSequence()).isEqualTo(4);
+        deliver(5, 2);
+        assertThat(Stored.payloads(node.stream("M"))).containsExactly("1", "5");
+    }
+
+    @Test
     void waitsMinutesOnASlowLinkButNotOnOneThatIsDown() {
         for (int session = 0; session < 8; session++) {
             for (int tick = 0; tick < 1_000 && api.messages.isEmpty(); tick++) {

@@ -64,6 +64,11 @@ final class ConsumerRequest {
     private final Target target;
     private final String name;
 
+    /** The filters that an external origin is asked to apply; empty for all subjects, and for any other origin. */
+    private final List<String> checkedFilters;
+
+    private final String requestSubject;
+
     /** @param shared whether another source of the stream has an origin of the same name */
     ConsumerRequest(Source source, Target target, boolean shared) {
         this.source = source;
@@ -73,6 +78,25 @@ final class ConsumerRequest {
                 target.stream + " " + target.account + (target.domain.isEmpty() ? "" : " " + target.domain));
         this.name =
                 source.isMirror() ? "JS_MIRROR_" + id : "JS_SRC_" + NatsHash.of(shared ? id + " " + source.key() : id);
+        this.checkedFilters = config.external() == null || config.consumer() != null
+                ? List.of()
+                : filters().stream().map(Subjects::fromUtf8).toList();
+        this.requestSubject = create(new Start(0, null), IDENTITY_LEVEL, "", "").subject();
+    }
+
+    /** Whether a delivery is one that was asked for. An origin behind a link can send any subject. */
+    boolean asksFor(String subject) {
+        for (int i = 0; i < checkedFilters.size(); i++) {
+            if (Subjects.matches(checkedFilters.get(i), subject)) {
+                return true;
+            }
+        }
+        return checkedFilters.isEmpty();
+    }
+
+    /** Whether this is a mirror of every message of an external origin. */
+    boolean mirrorsAll() {
+        return source.isMirror() && config.external() != null && config.consumer() == null && checkedFilters.isEmpty();
     }
 
     /**
@@ -164,7 +188,7 @@ final class ConsumerRequest {
 
     /** The subject of a request for the consumer. Nobody listens on it while the link to an external origin is down. */
     String requestSubject() {
-        return create(new Start(0, null), IDENTITY_LEVEL, "", "").subject();
+        return requestSubject;
     }
 
     private String subject(String verb, String rest) {

@@ -7,6 +7,7 @@ import io.penstock.jetstream.state.header.Headers;
 import io.penstock.protocol.binary.ByteWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
+import java.util.regex.Pattern;
 
 /**
  * Hears what one consumer on an origin delivers, checks that nothing is missing, and packs the messages into chunks. The
@@ -23,6 +24,7 @@ final class Session implements InternalHandler {
     private static final int MAX_SUBJECT_BYTES = 0xffff;
     private static final String CONTROL = "NATS/1.0 100 ";
     private static final String ENDED = "NATS/1.0 409 ";
+    private static final Pattern SEQUENCE = Pattern.compile("\\d{1,18}");
 
     /**
      * A request of flow control. Its answer may let the origin delete all that it delivered before.
@@ -32,6 +34,7 @@ final class Session implements InternalHandler {
     record FlowRequest(String reply, long consumerSequence, long streamSequence, long stored) {}
 
     private final ConsumerRequest.Created consumer;
+    private final ConsumerRequest requests;
 
     /** Messages up to this time were copied from an earlier origin, of which this one may be a backup. */
     private final long copiedUntil;
@@ -66,7 +69,14 @@ final class Session implements InternalHandler {
     private boolean ended;
 
     /** @param position the origin's sequence up to which messages are not needed */
-    Session(ConsumerRequest.Created created, long position, long copiedUntil, BufferBudget budget, Runnable wake) {
+    Session(
+            ConsumerRequest requests,
+            ConsumerRequest.Created created,
+            long position,
+            long copiedUntil,
+            BufferBudget budget,
+            Runnable wake) {
+        this.requests = requests;
         this.copiedUntil = copiedUntil;
         this.consumer = created;
         this.delivered = created.streamSequence();
@@ -95,7 +105,8 @@ final class Session implements InternalHandler {
         }
         heard = true;
         awaitsFlow = false;
-        boolean needed = delivery.streamSequence > packed && delivery.time > copiedUntil;
+        boolean needed =
+                delivery.streamSequence > packed && delivery.time > copiedUntil && requests.asksFor(message.subject());
         if (delivery.consumerSequence != consumerSequence + 1
                 || message.subject().length() > MAX_SUBJECT_BYTES
                 || (needed && open == null && !budget.hasRoom())) {
@@ -175,9 +186,32 @@ final class Session implements InternalHandler {
         if (request == null) {
             // An idle origin has nothing more for this consumer, whatever it counted before.
             pending = 0;
-            return false;
+            return skipDeleted(headers);
         }
         flow = new FlowRequest(request, consumerSequence, delivered, packed);
+        return true;
+    }
+
+    /**
+     * Lets a mirror pass the messages that were deleted from the end of its origin, so that it does not use their sequences
+     * again after a promotion. Answers whether there were any.
+     */
+    private boolean skipDeleted(byte[] heartbeat) {
+        if (!requests.mirrorsAll() || consumer.acknowledged()) {
+            return false;
+        }
+        String last = Headers.value(heartbeat, "Nats-Last-Stream");
+        long through = last != null && SEQUENCE.matcher(last).matches() ? Long.parseLong(last) : 0;
+        if (through <= packed
+                || !DeliveryReply.isSequence(through)
+                || open != null
+                || !full.isEmpty()
+                || !Long.toString(consumerSequence).equals(Headers.value(heartbeat, "Nats-Last-Consumer"))) {
+            return false;
+        }
+        full.add(Chunk.gap(packed, through));
+        after = through;
+        packed = through;
         return true;
     }
 

@@ -67,6 +67,10 @@ final class SourceLink {
 
     private InternalSubscription subscription;
     private Stall originStall;
+
+    /** Whether nobody listened on an external origin's API when the last request failed. */
+    private boolean originAway;
+
     private int pauseTicks;
     private int silentTicks;
     private int silenceLimit = SILENT_TICKS;
@@ -101,10 +105,19 @@ final class SourceLink {
         switch (life.state()) {
             case CONNECTING -> handshake.tick();
             case COPYING -> watch();
-            case WAITING -> pauseTicks = Math.max(0, pauseTicks - 1);
+            case WAITING -> pauseTicks = hasReturned() ? 0 : Math.max(0, pauseTicks - 1);
             case CLOSED -> {}
         }
         return wantsToConnect();
+    }
+
+    /** Whether the origin's API has a listener again, as when a leaf link is back. */
+    private boolean hasReturned() {
+        if (originAway && stream.account().hasInterest(requests.requestSubject())) {
+            originAway = false;
+            return true;
+        }
+        return false;
     }
 
     boolean wantsToConnect() {
@@ -113,6 +126,7 @@ final class SourceLink {
 
     void connect() {
         life.transitionTo(State.CONNECTING);
+        originAway = false;
         handshake.begin();
     }
 
@@ -282,7 +296,7 @@ final class SourceLink {
             Runnable work = SourceLink.this::work;
             SourcePosition last = stream.machine().features().positions().of(source.key());
             long copiedUntil = last.sequence() == 0 && last.time() > 0 ? last.time() : -1;
-            session = new Session(consumer, position, copiedUntil, budget, () -> loop.execute(work));
+            session = new Session(requests, consumer, position, copiedUntil, budget, () -> loop.execute(work));
             if (silenceLimit == SILENT_TICKS || heardTicks > 0) {
                 originStall = null;
             }
@@ -299,6 +313,7 @@ final class SourceLink {
         public void failed(Stall why, boolean waited) {
             life.transitionTo(State.WAITING);
             originStall = why;
+            originAway = source.config().external() != null && !stream.account().hasInterest(requests.requestSubject());
             pauseTicks = waited ? 0 : RETRY_TICKS;
         }
     }
