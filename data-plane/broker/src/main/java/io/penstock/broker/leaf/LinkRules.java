@@ -5,6 +5,7 @@ import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.permission.SubjectPermission;
 import io.penstock.protocol.Subjects;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** What may cross one leaf link in each direction. Immutable and pure; subjects are wire bytes. */
@@ -16,6 +17,9 @@ public final class LinkRules {
 
     /** Servers need these whatever a user may do: loop detection and replies across gateways. */
     private static final List<String> ALWAYS_ANNOUNCED = List.of("$LDS.", "_GR_.", "$GR.");
+
+    private static final Pattern RECEIVERS_OWN =
+            Pattern.compile("_INBOX[._].*|_R_\\..*|\\$JS\\.[MS]\\..*", Pattern.DOTALL);
 
     private final Direction in;
     private final Direction out;
@@ -118,6 +122,20 @@ public final class LinkRules {
     /** Whether the permissions forbid the other side to send this subject. */
     public boolean isViolation(String subject) {
         return !((in.allowed.isEmpty() || covers(in.allowed, subject)) && !covers(in.denied, subject));
+    }
+
+    /**
+     * Whether the other side may deliver a message of a stream on this subject and show it under its stored one. An inbox or
+     * a copy's deliver subject was chosen by the receiver, so only denials count there. Elsewhere the stored subject must be
+     * allowed too, or it could pose as another publisher to a wildcard subscription or a stream.
+     */
+    public boolean mayShow(String routed, String stored) {
+        return RECEIVERS_OWN.matcher(routed).matches() ? !covers(in.denied, stored) : !isViolation(stored);
+    }
+
+    /** Whether the permissions limit what the other side may send. */
+    public boolean limitsInbound() {
+        return !in.allowed.isEmpty() || !in.denied.isEmpty();
     }
 
     /** Whether the permissions let the other side have any message of this pattern. */

@@ -21,9 +21,12 @@ import io.penstock.protocol.SubjectMappings;
 import java.nio.charset.StandardCharsets;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The way of a message from the other side into the link's account. On the link's loop. */
 final class LeafPublisher {
+    private static final Logger LOG = LoggerFactory.getLogger(LeafPublisher.class);
     private static final byte[] ACK = bytes("$JS.ACK.");
     private static final byte[] JETSTREAM = bytes("$JS.");
     private static final byte[] SYSTEM = bytes("$SYS.REQ.");
@@ -59,6 +62,9 @@ final class LeafPublisher {
 
     /** The last subject that a stored message was delivered on and that is none of {@link #SERVICES}. */
     private byte[] deliverSubject = {};
+
+    /** Whether the log has been told of a delivery with a forbidden stored subject. */
+    private boolean droppedDelivery;
 
     private long messages;
     private long bytes;
@@ -200,7 +206,27 @@ final class LeafPublisher {
         message.shownSlice().set(reply.bytes(), reply.offset() + at + 1, reply.length() - at - 1);
         reply.set(reply.bytes(), reply.offset(), at);
         message.content().dropTail();
-        return mayDeliverOn(message);
+        return mayDeliverOn(message) && mayShow(message);
+    }
+
+    /** The link stays, since the other side cannot know that it may not send this. */
+    private boolean mayShow(Envelope message) {
+        if (!terms.accepted() || !terms.rules().limitsInbound()) {
+            return true;
+        }
+        Slice shown = message.shownSlice();
+        String stored = new String(shown.bytes(), shown.offset(), shown.length(), StandardCharsets.ISO_8859_1);
+        if (terms.rules().mayShow(message.route(), stored)) {
+            return true;
+        }
+        if (!droppedDelivery) {
+            droppedDelivery = true;
+            LOG.warn(
+                    "{} - Dropping deliveries whose stored subject the leaf node may not publish, first on \"{}\"",
+                    link.label(),
+                    message.route());
+        }
+        return false;
     }
 
     private static int storedSubjectAt(Slice reply) {

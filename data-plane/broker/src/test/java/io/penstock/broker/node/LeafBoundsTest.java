@@ -141,6 +141,30 @@ class LeafBoundsTest {
     }
 
     @Test
+    void aStoredSubjectNeedsThePermissionToPublishOutsideInboxesAndCopies() throws Exception {
+        SubjectPermission publish =
+                new SubjectPermission(List.of("site.one.>", "_INBOX.>", "$JS.S.>", "end"), List.of("secret"));
+        hub.users.add("narrow", "A", new Permissions(publish, SubjectPermission.ALL, null), UserLimits.UNLIMITED);
+        RawClient client = hub.client(0, "a", "site.>", "_INBOX.x", "$JS.S.x");
+        RawClient leaf = hub.leaf(0, "narrow", "edge", "E");
+
+        sendAndEnd(
+                leaf,
+                Stream.of(
+                                "site.one.a @site.two.a",
+                                "site.one.a @site.one.b",
+                                "_INBOX.x @secret",
+                                "_INBOX.x @pulled",
+                                "$JS.S.x @copied")
+                        .map(delivery -> "LMSG " + delivery.replace("@", ACK + "@") + " 0\r\n\r\n")
+                        .collect(Collectors.joining()));
+
+        assertThat(messages(client))
+                .extracting(line -> line.split(" ", -1)[1])
+                .containsExactly("site.one.b", "pulled", "copied");
+    }
+
+    @Test
     void aDeniedUserCannotTakeTheRepliesOfAnImportedService() throws Exception {
         SubjectPermission subscribe = new SubjectPermission(List.of("end"), List.of());
         hub.users.add("narrow", "A", new Permissions(SubjectPermission.ALL, subscribe, null), UserLimits.UNLIMITED);
