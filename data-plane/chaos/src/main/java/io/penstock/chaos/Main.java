@@ -7,12 +7,20 @@ import picocli.CommandLine.Command;
 @Command(
         name = "chaos",
         mixinStandardHelpOptions = true,
-        subcommands = {ClusterCommand.class, FailoverCommand.class, RollingCommand.class, DrillCommand.class},
+        subcommands = {
+            ClusterCommand.class,
+            FailoverCommand.class,
+            RollingCommand.class,
+            DrillCommand.class,
+            EdgeCommand.class
+        },
         description = "A cluster of three server processes under faults.")
 public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
-        System.exit(new CommandLine(new Main()).execute(args));
+        System.exit(new CommandLine(new Main())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .execute(args));
     }
 }

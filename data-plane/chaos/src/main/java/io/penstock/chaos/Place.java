@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import picocli.CommandLine.Option;
 
 /** Which server, and where its nodes keep their things. */
-final class Place {
+public final class Place {
     @Option(names = "--server", required = true, description = "The nats-server executable to test.")
     private Path server;
 
@@ -21,12 +21,12 @@ final class Place {
     @Option(names = "--work", description = "Folder of disks and logs. Default: a new one in the temporary folder.")
     private Path work;
 
-    Path server() {
+    public Path server() {
         return server.toAbsolutePath();
     }
 
     /** What was given, and three loops for our server unless it says otherwise. */
-    String jetStream() {
+    public String jetStream() {
         if (jetStream.contains("loops") || !StrictBroker.isOurs(server)) {
             return jetStream;
         }
@@ -34,7 +34,7 @@ final class Place {
     }
 
     /** A new folder for one run. */
-    Path folder(String name) throws IOException {
+    public Path folder(String name) throws IOException {
         if (work == null) {
             work = Files.createTempDirectory("penstock-chaos-");
         }

@@ -21,7 +21,7 @@ public final class CopyCheck {
         List<Entry> sourced = new ArrayList<>();
         for (Entry entry : entries) {
             String[] fields = entry.header(SOURCE).split(" ", -1);
-            if (fields[0].equals(origin)) {
+            if (fields[0].equals(origin) || fields[0].startsWith(origin + ":")) {
                 sourced.add(new Entry(
                         Long.parseLong(fields[1]), entry.subject(), entry.headersWithout(SOURCE), entry.value()));
             }

@@ -93,7 +93,12 @@ public final class ChaosCluster implements AutoCloseable {
 
     /** A connection that goes on to another node by itself. */
     public Client connect(String user) {
-        return connect(options(user).servers(nodes.stream().map(ChaosNode::url).toArray(String[]::new)));
+        return connect(user, nodes.stream().map(ChaosNode::url).toList());
+    }
+
+    /** As {@link #connect(String)}, to any servers. The user's password is its name. */
+    public static Client connect(String user, List<String> urls) {
+        return connect(options(user).servers(urls.toArray(String[]::new)));
     }
 
     /** As {@link #connect(String)}, to this node first; numbered from 0, going round. */

@@ -199,11 +199,13 @@ public final class ChaosNode implements AutoCloseable {
 
     /** A monitoring page, empty when there is no answer. */
     public String get(String page) {
+        return get(URI.create("http://" + network.address(number) + ":8222" + page));
+    }
+
+    static String get(URI page) {
         try {
-            HttpRequest request = HttpRequest.newBuilder(
-                            URI.create("http://" + network.address(number) + ":8222" + page))
-                    .timeout(Duration.ofSeconds(2))
-                    .build();
+            HttpRequest request =
+                    HttpRequest.newBuilder(page).timeout(Duration.ofSeconds(2)).build();
             return HTTP.send(request, HttpResponse.BodyHandlers.ofString()).body();
         } catch (IOException e) {
             return "";

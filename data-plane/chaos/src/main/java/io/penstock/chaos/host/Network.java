@@ -55,7 +55,7 @@ public final class Network implements AutoCloseable {
     }
 
     /** What to put before a command so that it runs on the node's network; the mounts stay ours. */
-    String[] enter(int node) {
+    public String[] enter(int node) {
         return new String[] {"nsenter", "--net=/run/netns/" + namespace(node)};
     }
 

@@ -22,7 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
 /** Reads streams back through whichever node leads them. */
-final class Stored {
+public final class Stored {
     private static final int NO_MESSAGE = 10037;
     private static final Duration STEP = Duration.ofSeconds(5);
     private static final Duration LIMIT = Duration.ofMinutes(1);
@@ -37,7 +37,7 @@ final class Stored {
     private Stored() {}
 
     /** All messages. */
-    static List<Entry> read(Connection connection, String stream)
+    public static List<Entry> read(Connection connection, String stream)
             throws IOException, JetStreamApiException, InterruptedException {
         List<Entry> entries = new ArrayList<>();
         StreamInfo info = connection.jetStreamManagement(PATIENT).getStreamInfo(stream);
