@@ -1963,6 +1963,83 @@ export interface paths {
         patch: operations["updateProject"];
         trace?: never;
     };
+    "/v1/regions": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List the regions, with their URLs and health */
+        get: operations["listRegions"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/actions/mirror": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Mirror a stream in another region
+         * @description The mirror gets the storage, replicas and limits of the stream. Buckets, mirrors, work queues and interest streams are refused with 409. A dry run answers 200.
+         */
+        post: operations["createRegionMirror"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/origin": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * How far a mirror is behind its origin, and what a promotion would leave there
+         * @description 409 unless the stream mirrors another stream of its account.
+         */
+        get: operations["getMirrorOrigin"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/streams/{stream}/actions/promote": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Let a mirror take the place of its origin
+         * @description The mirror stops copying and takes over the subjects, also while the origin is unreachable. The origin keeps its messages and takes no more. Consumers are not copied. Repeating it is harmless. A dry run shows the mirror as it is and its origin; it does not check `subjects`.
+         */
+        post: operations["promoteMirror"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/accounts/{account}/streams/{stream}/schedules": {
         parameters: {
             query?: never;
@@ -3842,6 +3919,12 @@ export interface components {
             /** Format: date-time */
             updated_at: string;
             etag: components["schemas"]["ETag"];
+            /** @description Where streams and buckets are made unless they are placed elsewhere. */
+            home_region: string;
+            /** @description The regions in which clients may connect and streams may be stored, the home first. */
+            regions: string[];
+            /** @description Those of `regions` that have not confirmed the latest settings and revocations, even if `sync.state` is `synced`. They get them when they are back. It changes without a new ETag and may be 2 s old. */
+            pending_regions: string[];
         };
         AccountCreate: {
             name: components["schemas"]["Slug"];
@@ -3852,6 +3935,10 @@ export interface components {
             deletion_protection?: boolean;
             default_permissions?: components["schemas"]["PermissionSet"] | null;
             mappings?: components["schemas"]["SubjectMapping"][] | null;
+            /** @description One of `GET /v1/regions`. Default: the first region that is up. */
+            home_region?: string;
+            /** @description The regions to open, the home included. Default: the home alone. */
+            regions?: string[];
         };
         /** @description Merge patch. `default_permissions` and `mappings` are replaced as a whole. Default permissions hold for the users of every signing-key group whose template has no `publish` or `subscribe` subjects and no `responses`; a dry run counts them in `affected.users`. */
         AccountPatch: {
@@ -3863,11 +3950,16 @@ export interface components {
             deletion_protection?: boolean;
             default_permissions?: components["schemas"]["PermissionSet"] | null;
             mappings?: components["schemas"]["SubjectMapping"][] | null;
+            /** @description Opens the region if necessary. Existing streams stay where they are. */
+            home_region?: string;
+            /** @description Replaced as a whole, and must include the home; null leaves the home alone. A region that stores streams of the account cannot be closed (409), nor one that is away (503). */
+            regions?: string[] | null;
         };
         AccountPage: {
             data: components["schemas"]["Account"][];
             page: components["schemas"]["Page"];
         };
+        /** @description `client_urls` and `websocket_urls` are those of the home region. */
         ConnectInfo: {
             client_urls: string[];
             websocket_urls: string[];
@@ -3875,6 +3967,10 @@ export interface components {
             account_public_key: string | null;
             /** @description Of the node that answered last; null when none has. */
             server_version: string | null;
+            /** @description By which leaf nodes reach the streams here. */
+            jetstream_domain: string | null;
+            /** @description The regions in which the account is open, the home first. */
+            regions: components["schemas"]["RegionUrls"][];
         };
         OnboardingStep: {
             done: boolean;
@@ -4016,6 +4112,12 @@ export interface components {
         OperationPage: {
             data: components["schemas"]["Operation"][];
             page: components["schemas"]["Page"];
+        };
+        RegionUrls: {
+            name: string;
+            client_urls: string[];
+            websocket_urls: string[];
+            leaf_urls: string[];
         };
         /**
          * @description ISO 4217 code. Amounts are integers in its minor unit: 2900 USD is $29.00, 2900 JPY is ¥2,900.
@@ -6520,6 +6622,66 @@ export interface components {
             data: components["schemas"]["Project"][];
             page: components["schemas"]["Page"];
         };
+        Region: {
+            name: string;
+            /**
+             * @description `up`: a node of it answers. `unknown`: the service that watches the regions does not.
+             * @enum {string}
+             */
+            state: "up" | "down" | "unknown";
+            client_urls: string[];
+            websocket_urls: string[];
+            leaf_urls: string[];
+        };
+        RegionList: {
+            /** @description The default region is first. */
+            data: components["schemas"]["Region"][];
+        };
+        /** @description Regions of the account that could not be asked; what they store is not in the list. Absent when there are none. */
+        MissingRegions: string[];
+        StreamInRegion: {
+            region: string;
+            stream: string;
+        };
+        StreamConflict: {
+            region: string;
+            stream: string;
+            /** @enum {string} */
+            kind: "name" | "subjects";
+        };
+        RegionMirrorCreate: {
+            /** @description Another region in which the account is open. */
+            region: string;
+            /** @description Default: the stream's name, `_` and the region in upper case. */
+            name?: components["schemas"]["StreamName"];
+        };
+        PromotionRequest: {
+            /** @description Default: those of the origin. */
+            subjects?: string[];
+        };
+        MirrorOrigin: {
+            name: string;
+            /** @description Null unless it is reachable. */
+            region: string | null;
+            /** @enum {string} */
+            state: "reachable" | "unreachable" | "deleted";
+            /** @description Messages that the mirror lacks. For an unreachable origin it is what was known at the last contact, and may be more. */
+            lag: string;
+            /** @description The last sequence that the mirror has copied. */
+            mirror_last_seq: string;
+            /**
+             * Format: duration-go
+             * @description How long ago the mirror last heard of the origin.
+             */
+            last_contact: string | null;
+            /** @description What stays behind in the origin, in words; null for nothing. */
+            warning: string | null;
+        };
+        Promotion: {
+            stream: components["schemas"]["Stream"];
+            /** @description Null when the mirror had been promoted before. */
+            origin: components["schemas"]["MirrorOrigin"] | null;
+        };
         /** @description A message that makes the stream store others at given times. */
         Schedule: {
             /** @description A subject has one schedule. */
@@ -7350,6 +7512,7 @@ export interface components {
             page: components["schemas"]["Page"];
         };
         Placement: {
+            /** @description The region. It must be open to the account, and cannot be changed. Default: the home region. */
             cluster?: string;
             tags?: string[];
         };
@@ -7721,12 +7884,19 @@ export interface components {
             deletion_protection: boolean;
             /** @description Only with `include_status=true`. */
             status?: components["schemas"]["StreamStatus"] | null;
+            /** @description The region that stores it; null where the node has no cluster name. */
+            region?: string | null;
+            /** @description Streams of other regions that got the same name or overlapping subjects while the regions were cut off. Absent when there are none. */
+            conflicts?: components["schemas"]["StreamConflict"][];
+            /** @description The promoted mirror that has taken over its subjects. It keeps its messages and takes no new ones. */
+            superseded_by?: components["schemas"]["StreamInRegion"];
         } & {
             [key: string]: unknown;
         };
         StreamPage: {
             data: components["schemas"]["Stream"][];
             page: components["schemas"]["Page"];
+            missing_regions?: components["schemas"]["MissingRegions"];
         };
         Affected: {
             /** Format: uint64 */
@@ -8122,6 +8292,8 @@ export interface components {
         TailDuration: string;
         /** @description Begin here, such as behind the `position` of an earlier tail. Default: behind the last message. */
         TailStart: string;
+        /** @description Which region's stream is meant. A change needs it while two regions have this name; see `conflicts`. */
+        StreamRegion: string;
     };
     requestBodies: never;
     headers: never;
@@ -13099,6 +13271,139 @@ export interface operations {
             default: components["responses"]["Problem"];
         };
     };
+    listRegions: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RegionList"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createRegionMirror: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["RegionMirrorCreate"];
+            };
+        };
+        responses: {
+            /** @description What a dry run would make */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Stream"];
+                };
+            };
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Stream"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getMirrorOrigin: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MirrorOrigin"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    promoteMirror: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["PromotionRequest"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["Promotion"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
     listSchedules: {
         parameters: {
             query?: {
@@ -15109,6 +15414,8 @@ export interface operations {
             query?: {
                 /** @description Adds `status` to each row. It is null where the broker does not answer within 3 s. */
                 include_status?: components["parameters"]["IncludeStatus"];
+                /** @description Which region's stream is meant. A change needs it while two regions have this name; see `conflicts`. */
+                region?: components["parameters"]["StreamRegion"];
             };
             header?: never;
             path: {
@@ -15140,6 +15447,8 @@ export interface operations {
                 dry_run?: components["parameters"]["DryRun"];
                 /** @description Delete for good, without the time to restore. Works on what is deleted already. */
                 permanent?: components["parameters"]["Permanent"];
+                /** @description Which region's stream is meant. A change needs it while two regions have this name; see `conflicts`. */
+                region?: components["parameters"]["StreamRegion"];
             };
             header: {
                 /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
@@ -15180,6 +15489,8 @@ export interface operations {
             query?: {
                 /** @description Validate and tell the effect; nothing changes, status 200. */
                 dry_run?: components["parameters"]["DryRun"];
+                /** @description Which region's stream is meant. A change needs it while two regions have this name; see `conflicts`. */
+                region?: components["parameters"]["StreamRegion"];
             };
             header: {
                 /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.penstock.controlplane.group.PermissionSet;
+import io.penstock.controlplane.region.Regions;
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
 import java.util.List;
@@ -15,6 +16,18 @@ public class AccountViews {
 
     @Inject
     ObjectMapper json;
+
+    @Inject
+    AccountRegions regions;
+
+    /** The names of the open regions, the home first. */
+    public List<String> regions(AccountEntity row) {
+        return Regions.names(regions.open(row));
+    }
+
+    public List<String> pendingRegions(AccountEntity row) {
+        return regions.pending(row);
+    }
 
     public static SyncView sync(AccountEntity row) {
         return new SyncView(row.desiredGeneration, row.observedGeneration, row.syncState, row.syncError, row.syncSince);

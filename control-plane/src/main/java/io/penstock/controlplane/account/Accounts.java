@@ -54,6 +54,9 @@ public class Accounts {
     @Inject
     AccountPool shares;
 
+    @Inject
+    AccountRegions regions;
+
     public AccountEntity create(Scope scope, String projectId, String id, String name) {
         return create(scope, projectId, id, name, (row, defaults) -> {});
     }
@@ -71,6 +74,7 @@ public class Accounts {
         account.name = name;
         account.state = "active";
         account.limits = write(defaults.account());
+        account.homeRegion = regions.forNewAccount();
         account.desiredGeneration = 1;
         account.syncState = "syncing";
         account.syncSince = now;

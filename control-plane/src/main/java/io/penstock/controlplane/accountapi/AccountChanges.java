@@ -73,6 +73,9 @@ public class AccountChanges {
     @Inject
     AccountPool shares;
 
+    @Inject
+    RegionChanges regionChanges;
+
     /** Checks everything that needs no database. */
     void validate(PermissionSet permissions, List<SubjectMapping> mappings) {
         if (permissions != null) {
@@ -113,6 +116,7 @@ public class AccountChanges {
     void apply(
             AccountEntity row, AccountResource.AccountCreate form, boolean protectedByProject, DefaultLimits fitted) {
         row.deletionProtection = form.deletionProtection() == null ? protectedByProject : form.deletionProtection();
+        regionChanges.applyToNew(row, form);
         if (form.limits() != null) {
             row.limits = factory.write(form.limits().onto(fitted.account(), fitted));
         }
@@ -140,6 +144,7 @@ public class AccountChanges {
         Change change = new Change(row, AccountResource.Account.of(row, views));
         change.name(patch.name());
         change.protection(patch.deletionProtection());
+        change.regions(regionChanges.patched(regionChanges.current(row), raw, patch));
         if (patch.limits() != null) {
             change.limits(scope, room, patch.limits().onto(change.before.limits(), new DefaultLimits(room, id)), use);
         }
@@ -191,6 +196,15 @@ public class AccountChanges {
             if (next != null && next != row.deletionProtection) {
                 made.put("deletion_protection", next);
                 row.deletionProtection = next;
+            }
+        }
+
+        void regions(RegionChoice next) {
+            if (!next.open().equals(before.regions())) {
+                made.put("regions", Map.of("from", before.regions(), "to", next.open()));
+                made.put("home_region", next.home());
+                regionChanges.store(row, next);
+                broker = true;
             }
         }
 

@@ -92,8 +92,9 @@ public class AccountPurge implements DueHandler {
         try {
             jetStream
                     .streams(id, null)
-                    .forEach(info -> jetStream.call(
-                            id, "STREAM.DELETE." + info.at("/config/name").asText(), null));
+                    .forEach(info -> jetStream
+                            .of(info)
+                            .call(id, "STREAM.DELETE." + info.at("/config/name").asText(), null));
         } catch (ProblemException refused) {
             // Without JetStream there are no streams; without keys an earlier round got further than this.
             if (!Integer.valueOf(10039).equals(refused.params().get("err_code"))

@@ -23,6 +23,8 @@ import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.project.ProjectEntity;
 import io.penstock.controlplane.project.ProjectRepository;
 import io.penstock.controlplane.reconcile.Holds;
+import io.penstock.controlplane.region.Region;
+import io.penstock.controlplane.region.Regions;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.Tenancy;
@@ -56,7 +58,6 @@ import java.net.URI;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
@@ -116,11 +117,11 @@ public class AccountResource {
     @Inject
     Holds holds;
 
-    @ConfigProperty(name = "penstock.client-urls")
-    List<String> clientUrls;
+    @Inject
+    Regions regions;
 
-    @ConfigProperty(name = "penstock.websocket-urls")
-    Optional<List<String>> websocketUrls;
+    @Inject
+    RegionChanges regionChanges;
 
     @ConfigProperty(name = "penstock.tls-required", defaultValue = "false")
     boolean tlsRequired;
@@ -133,6 +134,9 @@ public class AccountResource {
             String name,
             String publicKey,
             String state,
+            String homeRegion,
+            List<String> regions,
+            List<String> pendingRegions,
             AccountLimits limits,
             RateLimits rateLimits,
             RateLimits effectiveRateLimits,
@@ -148,6 +152,7 @@ public class AccountResource {
             String etag)
             implements Shown {
         static Account of(AccountEntity row, AccountViews views) {
+            List<String> open = views.regions(row);
             return new Account(
                     row.id,
                     row.orgId,
@@ -155,6 +160,9 @@ public class AccountResource {
                     row.name,
                     row.publicKey,
                     row.state,
+                    open.getFirst(),
+                    open,
+                    views.pendingRegions(row),
                     views.limits(row),
                     row.rateLimits,
                     row.effectiveRateLimits(),
@@ -178,6 +186,9 @@ public class AccountResource {
                     name,
                     publicKey,
                     state,
+                    homeRegion,
+                    regions,
+                    pendingRegions,
                     limits,
                     rateLimits,
                     effectiveRateLimits,
@@ -199,6 +210,8 @@ public class AccountResource {
             @NotNull(message = "a name is needed") @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
             String name,
 
+            String homeRegion,
+            List<String> regions,
             AccountLimitsPatch limits,
             JsonNode rateLimits,
             Boolean deletionProtection,
@@ -210,19 +223,26 @@ public class AccountResource {
             @Pattern(regexp = Names.SLUG, message = Names.SLUG_RULE)
             String name,
 
+            String homeRegion,
+            List<String> regions,
             AccountLimitsPatch limits,
             JsonNode rateLimits,
             Boolean deletionProtection,
             PermissionSet defaultPermissions,
             List<SubjectMapping> mappings) {}
 
-    /** Where clients connect. */
+    /** Where clients connect. The URLs beside {@code regions} are those of the home region. */
     public record ConnectInfo(
             List<String> clientUrls,
             List<String> websocketUrls,
             boolean tlsRequired,
             String accountPublicKey,
-            String serverVersion) {}
+            String serverVersion,
+            String jetstreamDomain,
+            List<RegionUrls> regions) {}
+
+    /** Where clients connect in one region. */
+    public record RegionUrls(String name, List<String> clientUrls, List<String> websocketUrls, List<String> leafUrls) {}
 
     @GET
     @Requires(Permission.ACCOUNTS_READ)
@@ -297,6 +317,13 @@ public class AccountResource {
                 bodies.read(defaults == null ? body : changes.withDefaultLimits(raw, defaults), AccountPatch.class);
         changes.validate(patch.defaultPermissions(), patch.mappings());
         AccountUse.Use now = patch.limits() == null ? null : useFor(id, patch.limits(), defaults);
+        if (raw.has("regions")) {
+            RegionChoice before = tenancy.onResource(
+                    request.principal(),
+                    id,
+                    scope -> regionChanges.current(load(scope, id, Permission.ACCOUNTS_WRITE)));
+            regionChanges.requireEmpty(id, before.closedBy(regionChanges.patched(before, raw, patch)));
+        }
         Function<Scope, Outcome<Account>> work = scope -> changes.update(scope, id, ifMatch, raw, patch, now);
         Response answer = commands.update(id, dryRun, work);
         if (!dryRun && patch.limits() != null && patch.limits().tiers() != null) {
@@ -365,12 +392,18 @@ public class AccountResource {
     public ConnectInfo connectInfo(@PathParam("account") String id) {
         AccountEntity row =
                 tenancy.onResource(request.principal(), id, scope -> load(scope, id, Permission.ACCOUNTS_READ));
+        List<Region> open = regions.open(row.homeRegion, row.otherRegions);
         return new ConnectInfo(
-                clientUrls,
-                websocketUrls.orElse(List.of()),
+                open.getFirst().clientUrls(),
+                open.getFirst().websocketUrls(),
                 tlsRequired,
                 row.publicKey,
-                usage.serverVersion().orElse(null));
+                usage.serverVersion().orElse(null),
+                regions.domain().orElse(null),
+                open.stream()
+                        .map(region -> new RegionUrls(
+                                region.name(), region.clientUrls(), region.websocketUrls(), region.leafUrls()))
+                        .toList());
     }
 
     private AccountEntity load(Scope scope, String id, Permission needed) {

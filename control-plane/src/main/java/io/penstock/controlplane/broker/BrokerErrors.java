@@ -24,6 +24,9 @@ final class BrokerErrors {
         if (code == 10003 && status == 409) {
             return of(ErrorCode.STATE_CONFLICT, "The broker refused: " + said + ".");
         }
+        if (code == 10194 && said.contains("region")) {
+            return of(ErrorCode.UNAVAILABLE, "The broker says: " + said + ". Try again when it is back.");
+        }
         return switch (code) {
             case 10058 -> of(ErrorCode.ALREADY_EXISTS, "A stream of this name exists with another configuration.");
             case 10105, 10148 -> of(ErrorCode.ALREADY_EXISTS, "A consumer of this name exists already.");

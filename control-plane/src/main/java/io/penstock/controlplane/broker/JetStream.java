@@ -7,7 +7,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.controlplane.region.RegionHealth;
 import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.inject.Inject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -36,21 +38,40 @@ public class JetStream {
     private static final Map<String, String> STALE = Map.of("Penstock-Consistency", "stale");
 
     private final Broker broker;
+    private final String prefix;
 
     /** A stored message comes as one base64 string, which may be longer than Jackson allows by default. */
-    private final ObjectMapper json = new ObjectMapper(JsonFactory.builder()
+    private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxStringLength(Integer.MAX_VALUE)
                     .build())
             .build());
 
+    @Inject
     JetStream(Broker broker) {
+        this(broker, "$JS.API.");
+    }
+
+    private JetStream(Broker broker, String prefix) {
         this.broker = broker;
+        this.prefix = prefix;
+    }
+
+    /** The API of one region: it creates streams there, and reaches that region's copy of a name that two regions have. */
+    public JetStream in(String region) {
+        return new JetStream(broker, "$JS.region-" + region + ".API.");
+    }
+
+    /** The API that reaches exactly the stream that {@code info} describes. */
+    public JetStream of(JsonNode info) {
+        return StreamPlace.namesakes(info).isEmpty()
+                ? this
+                : StreamPlace.region(info).map(this::in).orElse(this);
     }
 
     public JsonNode call(String accountId, String api, JsonNode body) {
         byte[] payload = body == null ? new byte[0] : body.toString().getBytes(StandardCharsets.UTF_8);
-        return parse(broker.request(accountId, "$JS.API." + api, payload));
+        return parse(broker.request(accountId, prefix + api, payload));
     }
 
     /**
@@ -83,7 +104,7 @@ public class JetStream {
                 return call(accountId, api, null);
             } catch (ProblemException refused) {
                 if (repeated[0] && refused.code() == ErrorCode.NOT_FOUND) {
-                    return json.createObjectNode().put("success", true);
+                    return JSON.createObjectNode().put("success", true);
                 }
                 repeated[0] = true;
                 throw refused;
@@ -110,10 +131,10 @@ public class JetStream {
         return parse(broker.request(accountId, subject, headers, payload));
     }
 
-    private JsonNode parse(Broker.Reply reply) {
+    private static JsonNode parse(Broker.Reply reply) {
         JsonNode answer;
         try {
-            answer = json.readTree(reply.data());
+            answer = JSON.readTree(reply.data());
         } catch (IOException malformed) {
             throw ProblemException.of(ErrorCode.BROKER_ERROR, "The broker's answer cannot be read.");
         }
@@ -126,12 +147,33 @@ public class JetStream {
         return answer;
     }
 
-    /** All streams; with a subject only those that keep it. 503 when one has no leader: none is left out. */
+    /** The streams of the regions that answer, and the regions that do not. */
+    public record StreamList(List<JsonNode> streams, List<String> missingRegions) {}
+
+    /** All streams; with a subject only those that keep it. 503 when one has no leader or a region is away: none is left out. */
     public List<JsonNode> streams(String accountId, String subject) {
-        List<JsonNode> pages = pages(accountId, "STREAM.LIST", "streams", keeping(subject), Map.of());
+        StreamList list = list(accountId, subject, /* stale= */ false);
+        if (!list.missingRegions().isEmpty()) {
+            throw RegionHealth.away(
+                    list.missingRegions(), "What its streams hold is not known. Try again when it is back.");
+        }
+        return list.streams();
+    }
+
+    /** @param stale whether a stream without a leader comes without its state, instead of a 503 */
+    public StreamList list(String accountId, String subject, boolean stale) {
+        List<JsonNode> pages = pages(accountId, "STREAM.LIST", "streams", keeping(subject), stale ? STALE : Map.of());
         List<JsonNode> streams = new ArrayList<>(rows(pages, "streams"));
-        rows(pages, "missing").forEach(name -> askFor(accountId, name.asText()).ifPresent(streams::add));
-        return streams;
+        List<String> regions = rows(pages, "missing_regions").stream()
+                .map(JsonNode::asText)
+                .distinct()
+                .toList();
+        // With a region away the missing names are mostly its streams, and asking for each would only wait.
+        if (!stale && regions.isEmpty()) {
+            rows(pages, "missing")
+                    .forEach(name -> askFor(accountId, name.asText()).ifPresent(streams::add));
+        }
+        return new StreamList(streams, regions);
     }
 
     /** A stream that a list missed: it was being made, moved or deleted (empty then), or its nodes are gone. */
@@ -151,11 +193,11 @@ public class JetStream {
 
     /** To be shown only: as {@link #streams}, but one without a leader comes without its state, also when no quorum is left. */
     public List<JsonNode> streamsAsKnown(String accountId, String subject) {
-        return rows(pages(accountId, "STREAM.LIST", "streams", keeping(subject), STALE), "streams");
+        return list(accountId, subject, /* stale= */ true).streams();
     }
 
-    private ObjectNode keeping(String subject) {
-        ObjectNode query = json.createObjectNode();
+    private static ObjectNode keeping(String subject) {
+        ObjectNode query = JSON.createObjectNode();
         return subject == null ? query : query.put("subject", subject);
     }
 
@@ -165,7 +207,7 @@ public class JetStream {
     }
 
     public List<JsonNode> consumers(String accountId, String stream) {
-        return all(accountId, "CONSUMER.LIST." + stream, "consumers", json.createObjectNode());
+        return all(accountId, "CONSUMER.LIST." + stream, "consumers", JSON.createObjectNode());
     }
 
     public JsonNode stream(String accountId, String stream) {
@@ -205,7 +247,7 @@ public class JetStream {
     }
 
     public Optional<JsonNode> lastMessage(String accountId, String stream, String subject) {
-        return message(accountId, stream, json.createObjectNode().put("last_by_subj", subject));
+        return message(accountId, stream, JSON.createObjectNode().put("last_by_subj", subject));
     }
 
     /** A stored message, or empty when there is none. */
@@ -231,10 +273,12 @@ public class JetStream {
         int offset = 0;
         while (pages.size() < MOST_PAGES) {
             byte[] payload = query.put("offset", offset).toString().getBytes(StandardCharsets.UTF_8);
-            JsonNode page = parse(broker.request(accountId, "$JS.API." + api, headers, payload));
+            JsonNode page = parse(broker.request(accountId, prefix + api, headers, payload));
             pages.add(page);
-            // What is missing has its place on the page, too.
-            int places = page.path(field).size() + page.path("missing").size();
+            // What is missing has its place on the page, too. A list of names has the missing ones among the others.
+            boolean names = page.path(field).path(0).isTextual();
+            int places =
+                    page.path(field).size() + (names ? 0 : page.path("missing").size());
             offset += places;
             if (places == 0 || offset >= page.path("total").asInt()) {
                 break;

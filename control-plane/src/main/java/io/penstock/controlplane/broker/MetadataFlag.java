@@ -12,6 +12,9 @@ public enum MetadataFlag {
     /** The broker does not raise the stream's one replica to the project's minimum. */
     SINGLE_REPLICA("penstock.single_replica", "num_replicas");
 
+    /** The broker's own note on a promoted mirror, which the API hides too. */
+    public static final String PROMOTION_KEY = "penstock.promotion";
+
     private final String key;
     private final String apiField;
 
@@ -29,17 +32,25 @@ public enum MetadataFlag {
         ObjectNode out = config.deepCopy();
         if (value) {
             out.withObjectProperty("metadata").put(key, "true");
-        } else if (out.get("metadata") instanceof ObjectNode metadata
-                && metadata.remove(key) != null
-                && metadata.isEmpty()) {
-            out.remove("metadata");
+        } else {
+            remove(out, key);
         }
         return out;
     }
 
+    private static void remove(ObjectNode config, String key) {
+        if (config.get("metadata") instanceof ObjectNode metadata
+                && metadata.remove(key) != null
+                && metadata.isEmpty()) {
+            config.remove("metadata");
+        }
+    }
+
     /** The configuration as the API shows it. */
     public static ObjectNode hidden(JsonNode config) {
-        return SINGLE_REPLICA.set(DELETION_PROTECTION.set(config, false), false);
+        ObjectNode out = SINGLE_REPLICA.set(DELETION_PROTECTION.set(config, false), false);
+        remove(out, PROMOTION_KEY);
+        return out;
     }
 
     /** Refuses a request body that names one of the keys. */

@@ -13,6 +13,7 @@ import io.penstock.controlplane.accountservice.AccountService.ManagementCredenti
 import io.penstock.controlplane.broker.Broker.Node;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.controlplane.region.BrokerAddresses;
 import io.penstock.controlplane.web.Ids;
 import io.quarkus.scheduler.Scheduled;
 import jakarta.annotation.PreDestroy;
@@ -35,7 +36,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
-import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.jboss.logging.Logger;
 
 /**
@@ -72,8 +72,8 @@ public class NatsBroker implements Broker {
     @Inject
     Clock clock;
 
-    @ConfigProperty(name = "penstock.broker.urls")
-    List<String> urls;
+    @Inject
+    BrokerAddresses addresses;
 
     /**
      * The broker hides requests with a reply subject of this prefix, and their answers, from the tenant's clients. It refuses the
@@ -133,7 +133,7 @@ public class NatsBroker implements Broker {
 
     /** A connection of its own, for traffic that would delay requests. The caller closes it; its credential lasts ten minutes. */
     Connection connectApart(String accountId) {
-        return connect(credential(accountId));
+        return connect(accountId, credential(accountId));
     }
 
     @Override
@@ -302,7 +302,7 @@ public class NatsBroker implements Broker {
                 lane.unusedUntil = now.plus(CREDENTIAL_KEPT);
             }
             ManagementCredential credential = lane.unused;
-            lane.connection = new SharedConnection(connect(credential));
+            lane.connection = new SharedConnection(connect(accountId, credential));
             lane.unused = null;
             lane.credentialEnd = credential.expiresAt();
             close(old);
@@ -329,9 +329,11 @@ public class NatsBroker implements Broker {
         }
     }
 
-    private Connection connect(ManagementCredential credential) {
+    private Connection connect(String accountId, ManagementCredential credential) {
+        List<String> urls = addresses.of(accountId);
         Options options = new Options.Builder()
                 .servers(urls.toArray(String[]::new))
+                .noRandomize()
                 .authHandler(Nats.staticCredentials(
                         credential.jwt().toCharArray(), credential.seed().toCharArray()))
                 .connectionName("penstock-control-plane")

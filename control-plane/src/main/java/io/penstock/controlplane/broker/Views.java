@@ -48,6 +48,13 @@ public final class Views {
         out.set("state", streamState(info.path("state")));
         out.set("created_at", time(info.path("created")));
         out.set("cluster", cluster(info.get("cluster")));
+        out.put("region", StreamPlace.region(info).orElse(null));
+        if (info.hasNonNull("conflicts")) {
+            out.set("conflicts", info.get("conflicts"));
+        }
+        if (info.hasNonNull("superseded_by")) {
+            out.set("superseded_by", info.get("superseded_by"));
+        }
         out.put("deletion_protection", deletionProtection);
         out.put("etag", etag(info, deletionProtection));
         return out;

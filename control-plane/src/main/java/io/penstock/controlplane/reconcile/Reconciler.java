@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.account.AccountEntity;
 import io.penstock.controlplane.account.AccountPool;
+import io.penstock.controlplane.account.AccountRegions;
 import io.penstock.controlplane.account.AccountRepository;
 import io.penstock.controlplane.account.AccountViews;
 import io.penstock.controlplane.account.Accounts;
@@ -21,6 +22,7 @@ import io.penstock.controlplane.group.GroupScopes;
 import io.penstock.controlplane.group.PermissionSet;
 import io.penstock.controlplane.project.DefaultReplicas;
 import io.penstock.controlplane.project.ProjectRepository;
+import io.penstock.controlplane.region.RegionHealth;
 import io.penstock.controlplane.sharing.SharingClaims;
 import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.web.Ids;
@@ -30,6 +32,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.jboss.logging.Logger;
 
@@ -82,6 +85,9 @@ public class Reconciler {
 
     @Inject
     ObjectMapper json;
+
+    @Inject
+    RegionHealth regionHealth;
 
     @Inject
     Ids ids;
@@ -147,6 +153,8 @@ public class Reconciler {
                 .map(group -> push(why, group, views.defaultPermissions(account)))
                 .toList();
         AccountStatus after = accountService.getAccount(why, accountId);
+        // Before the account shows as synced, it must be known which regions are still behind.
+        regionHealth.refreshIfAnyIsDown();
         return observe(orgId, desired, groupStates, after.publicKey() == null ? status : after);
     }
 
@@ -163,6 +171,8 @@ public class Reconciler {
                         .put("cluster", destination.cluster() == null ? "" : destination.cluster());
             }
         }
+        List<String> tags = new ArrayList<>(replicas.tags(projects.findById(account.projectId)));
+        tags.addAll(AccountRegions.tags(account));
         return new AccountService.AccountSpec(
                 account.desiredGeneration,
                 account.name,
@@ -172,7 +182,7 @@ public class Reconciler {
                 sharing.exports(account.id),
                 sharing.imports(account.id),
                 mappings,
-                PlanClaims.tags(account, shares.hold(account), replicas.tags(projects.findById(account.projectId))),
+                PlanClaims.tags(account, shares.hold(account), tags),
                 "active".equals(account.state) ? "active" : "suspended");
     }
 

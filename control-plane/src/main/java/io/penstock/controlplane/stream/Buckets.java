@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.broker.ConfigCodec;
+import io.penstock.controlplane.broker.StreamPlace;
 import io.penstock.controlplane.broker.Views;
 import io.penstock.controlplane.command.DryRun;
 import io.penstock.controlplane.command.DryRuns;
@@ -72,12 +73,12 @@ public class Buckets {
 
     public Paging.Page<ObjectNode> list(
             String account, Form form, Permission permission, boolean allowStale, UriInfo uri) {
+        StreamAccess.Listed listed = access.listed(account, null, form.kind(), permission, allowStale);
         return Listing.page(
-                paging,
-                uri,
-                access.list(account, null, form.kind(), permission, allowStale).stream()
-                        .map(found -> view(form, found))
-                        .toList());
+                        paging,
+                        uri,
+                        listed.found().stream().map(found -> view(form, found)).toList())
+                .without(listed.missingRegions());
     }
 
     public Response create(
@@ -206,6 +207,7 @@ public class Buckets {
         out.put("bytes", info.at("/state/bytes").asLong());
         out.set("created_at", Views.time(info.path("created")));
         out.set("cluster", Views.cluster(info.get("cluster")));
+        out.put("region", StreamPlace.region(info).orElse(null));
         out.put("etag", found.etag());
         return out;
     }
@@ -219,8 +221,8 @@ public class Buckets {
 
     private static DryRun changed(ObjectNode before, ObjectNode after) {
         before.remove("etag");
-        after.remove(List.of("etag", "created_at", "cluster", "bytes", "values"));
-        before.remove(List.of("created_at", "cluster", "bytes", "values"));
+        after.remove(List.of("etag", "created_at", "cluster", "region", "bytes", "values"));
+        before.remove(List.of("created_at", "cluster", "region", "bytes", "values"));
         return new DryRun(true, Views.changes(before, after), Map.of(), List.of(), null);
     }
 

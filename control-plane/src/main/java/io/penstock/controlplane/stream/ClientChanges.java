@@ -4,6 +4,7 @@ import io.penstock.controlplane.accountservice.AccountService;
 import io.penstock.controlplane.accountservice.AccountService.ClientChange;
 import io.penstock.controlplane.accountservice.AccountService.Reason;
 import io.penstock.controlplane.audit.Audit;
+import io.penstock.controlplane.tenancy.Locator;
 import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.web.Ids;
 import io.penstock.controlplane.web.JsonSettings;
@@ -11,12 +12,10 @@ import io.penstock.controlplane.web.Names;
 import io.quarkus.scheduler.Scheduled;
 import io.smallrye.common.annotation.RunOnVirtualThread;
 import jakarta.enterprise.context.ApplicationScoped;
-import jakarta.persistence.EntityManager;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jboss.logging.Logger;
 
@@ -41,15 +40,15 @@ class ClientChanges {
 
     private final AccountService accountService;
     private final Tenancy tenancy;
-    private final EntityManager database;
+    private final Locator locator;
     private final Audit audit;
     private final Ids ids;
     private volatile boolean failing;
 
-    ClientChanges(AccountService accountService, Tenancy tenancy, EntityManager database, Audit audit, Ids ids) {
+    ClientChanges(AccountService accountService, Tenancy tenancy, Locator locator, Audit audit, Ids ids) {
         this.accountService = accountService;
         this.tenancy = tenancy;
-        this.database = database;
+        this.locator = locator;
         this.audit = audit;
         this.ids = ids;
     }
@@ -94,21 +93,11 @@ class ClientChanges {
 
     /** Writes nothing for an account that has been purged. */
     private void write(String account, List<ClientChange> changes) {
-        tenancy.worker(() -> organizationOf(account))
+        tenancy.worker(() -> locator.organizationOfAccount(account))
                 .ifPresent(org -> tenancy.runAs(org, scope -> {
                     changes.forEach(change -> audit.byClient(scope, client(change), action(change)));
                     return null;
                 }));
-    }
-
-    private Optional<String> organizationOf(String account) {
-        database.createNativeQuery("select set_config('app.account_id', ?1, true)")
-                .setParameter(1, account)
-                .getSingleResult();
-        List<?> found = database.createNativeQuery("select org_id from resource_locator where id = ?1")
-                .setParameter(1, account)
-                .getResultList();
-        return found.stream().findFirst().map(String.class::cast);
     }
 
     private static Audit.Client client(ClientChange change) {

@@ -3,14 +3,19 @@ package io.penstock.controlplane.stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.account.AccountAccess;
+import io.penstock.controlplane.account.AccountRegions;
 import io.penstock.controlplane.broker.JetStream;
 import io.penstock.controlplane.broker.MetadataFlag;
+import io.penstock.controlplane.broker.StreamPlace;
 import io.penstock.controlplane.broker.Views;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.project.DefaultReplicas;
 import io.penstock.controlplane.project.ProjectEntity;
 import io.penstock.controlplane.project.ProjectRepository;
+import io.penstock.controlplane.region.Region;
+import io.penstock.controlplane.region.RegionHealth;
+import io.penstock.controlplane.region.Regions;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.web.JsonSettings;
 import io.penstock.controlplane.web.Names;
@@ -42,6 +47,9 @@ public class StreamAccess {
     @Inject
     JetStream jetStream;
 
+    @Inject
+    AccountRegions regions;
+
     /** A living stream. */
     public record Found(String account, JsonNode info, boolean deletionProtection) {
         /** A client may have set the protection in the metadata when it made the stream. */
@@ -67,10 +75,13 @@ public class StreamAccess {
     }
 
     /**
-     * What is known before a stream is made: the record under its name, whether new ones are protected, and how many
-     * replicas they get when nobody says.
+     * What is known before a stream is made: the record under its name, whether new ones are protected, how many
+     * replicas they get when nobody says, and the account's regions with its home first.
      */
-    record Ground(Optional<StreamRecord> record, boolean protects, ReplicaRule replicas) {}
+    record Ground(Optional<StreamRecord> record, boolean protects, ReplicaRule replicas, List<Region> regions) {}
+
+    /** Streams, and the regions that could not be asked for theirs. */
+    record Listed(List<Found> found, List<String> missingRegions) {}
 
     /** 404 for a name that no stream can have. */
     public static String checked(String name) {
@@ -82,19 +93,51 @@ public class StreamAccess {
 
     /** The stream, 410 when it is deleted and can be restored. */
     public Found find(String account, String stream, Permission permission) {
-        return find(account, stream, permission, jetStream::stream);
+        return find(account, stream, null, permission);
+    }
+
+    /** @param region which region's stream of this name is meant; may be null unless two regions have one and it is to change */
+    Found find(String account, String stream, String region, Permission permission) {
+        Found found = ask(account, stream, permission, api(account, region, permission)::stream);
+        List<String> others = StreamPlace.namesakes(found.info());
+        if (region == null && permission.changes() && !others.isEmpty()) {
+            throw ProblemException.of(
+                    ErrorCode.STATE_CONFLICT,
+                    "Regions " + StreamPlace.region(found.info()).orElse("") + " and " + String.join(", ", others)
+                            + " each have a stream of this name, made while they were cut off. Delete one of them with"
+                            + " ?region=NAME&permanent=true first.");
+        }
+        return found;
+    }
+
+    private JetStream api(String account, String region, Permission permission) {
+        if (region == null) {
+            return jetStream;
+        }
+        List<Region> open = access.require(account, permission, (scope, row) -> regions.open(row));
+        if (!Regions.names(open).contains(region)) {
+            throw ProblemException.invalidQuery("region", "can be " + String.join(", ", Regions.names(open)));
+        }
+        return open.size() == 1 ? jetStream : jetStream.in(region);
+    }
+
+    /** Refuses the body's field {@code region} unless the account is open there. */
+    public void requireOpen(String account, String region, Permission permission) {
+        Region _ =
+                Placing.among(access.require(account, permission, (scope, row) -> regions.open(row)), region, "region");
     }
 
     /** As {@link #find}, also when the stream has no quorum: its page then shows which replicas are missing. */
-    Found show(String account, String stream) {
-        return find(account, stream, Permission.STREAMS_READ, jetStream::streamAsKnown);
+    Found show(String account, String stream, String region) {
+        return ask(
+                account, stream, Permission.STREAMS_READ, api(account, region, Permission.STREAMS_READ)::streamAsKnown);
     }
 
-    private Found find(String account, String stream, Permission permission, BiFunction<String, String, JsonNode> ask) {
+    private Found ask(String account, String stream, Permission permission, BiFunction<String, String, JsonNode> call) {
         String name = checked(stream);
         Optional<StreamRecord> record =
                 access.require(account, permission, (scope, row) -> records.find(account, name));
-        JsonNode info = ask.apply(account, name);
+        JsonNode info = call.apply(account, name);
         record.filter(one -> one.deleted(info)).ifPresent(one -> {
             throw gone(one);
         });
@@ -129,22 +172,32 @@ public class StreamAccess {
             return new Ground(
                     records.find(account, name),
                     project.isProduction(),
-                    new ReplicaRule(replicas.of(project), project.minReplicas));
+                    new ReplicaRule(replicas.of(project), project.minReplicas),
+                    regions.open(row));
         });
     }
 
     /**
-     * The living streams of a kind in order of names; with a subject only those that keep it.
+     * The living streams of a kind in order of names; with a subject only those that keep it. Those of a region that
+     * is away are left out; 503 when all of the account's regions are.
      *
      * @param allowStale whether streams without a leader are listed, without their state, instead of a 503
      */
     public List<Found> list(
             String account, String subject, StreamKind kind, Permission permission, boolean allowStale) {
-        Map<String, StreamRecord> known =
-                access.require(account, permission, (scope, row) -> records.ofAccount(account));
-        List<JsonNode> all =
-                allowStale ? jetStream.streamsAsKnown(account, subject) : jetStream.streams(account, subject);
-        return all.stream()
+        return listed(account, subject, kind, permission, allowStale).found();
+    }
+
+    Listed listed(String account, String subject, StreamKind kind, Permission permission, boolean allowStale) {
+        record Known(Map<String, StreamRecord> records, List<Region> open) {}
+        Known stored = access.require(
+                account, permission, (scope, row) -> new Known(records.ofAccount(account), regions.open(row)));
+        Map<String, StreamRecord> known = stored.records();
+        JetStream.StreamList all = jetStream.list(account, subject, allowStale);
+        if (!allowStale && all.missingRegions().containsAll(Regions.names(stored.open()))) {
+            throw RegionHealth.away(all.missingRegions(), "Try again when it is back.");
+        }
+        List<Found> found = all.streams().stream()
                 .filter(info -> kind.holds(info.at("/config/name").asText()))
                 .filter(info -> {
                     StreamRecord record = known.get(info.at("/config/name").asText());
@@ -156,9 +209,10 @@ public class StreamAccess {
                 })
                 .sorted(Comparator.comparing(Found::name))
                 .collect(Collectors.toList());
+        return new Listed(found, all.missingRegions());
     }
 
-    static ObjectNode view(Found found) {
+    public static ObjectNode view(Found found) {
         return Views.stream(found.account(), found.info(), found.deletionProtection());
     }
 

@@ -25,6 +25,11 @@ class StreamChecks {
         this.jetStream = jetStream;
     }
 
+    /** The same checks by another API, such as that of one region. */
+    StreamChecks through(JetStream api) {
+        return new StreamChecks(api);
+    }
+
     JsonNode create(String account, JsonNode config) {
         return ask(account, "CREATE.", config, config.path("name").asText());
     }

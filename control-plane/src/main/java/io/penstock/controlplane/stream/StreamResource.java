@@ -90,17 +90,19 @@ public class StreamResource {
             @QueryParam("include_buckets") @DefaultValue("true") boolean includeBuckets,
             @QueryParam("include_status") boolean includeStatus,
             @Context UriInfo uri) {
+        StreamAccess.Listed listed =
+                access.listed(account, subject, StreamKind.STREAM, Permission.STREAMS_READ, allowStale);
         Paging.Page<ObjectNode> page = Listing.page(
                 paging,
                 uri,
-                access.list(account, subject, StreamKind.STREAM, Permission.STREAMS_READ, allowStale).stream()
+                listed.found().stream()
                         .filter(found -> includeBuckets || StreamKind.of(found.name()) == StreamKind.STREAM)
                         .map(StreamAccess::view)
                         .toList());
         if (includeStatus) {
             addStatus(account, page.data());
         }
-        return page;
+        return page.without(listed.missingRegions());
     }
 
     @POST
@@ -139,8 +141,9 @@ public class StreamResource {
     public Response get(
             @PathParam("account") String account,
             @PathParam("stream") String stream,
+            @QueryParam("region") String region,
             @QueryParam("include_status") boolean includeStatus) {
-        StreamAccess.Found found = access.show(account, stream);
+        StreamAccess.Found found = access.show(account, stream, region);
         ObjectNode shown = StreamAccess.view(found);
         if (includeStatus) {
             addStatus(account, List.of(shown));
@@ -164,12 +167,13 @@ public class StreamResource {
             @PathParam("account") String account,
             @PathParam("stream") String stream,
             @HeaderParam("If-Match") String ifMatch,
+            @QueryParam("region") String region,
             @QueryParam("dry_run") boolean dryRun,
             byte[] body) {
         ObjectNode given = bodies.object(body);
         Boolean protection = StreamForms.takeProtection(given);
         ObjectNode patch = Configs.STREAM.toBroker(given);
-        StreamAccess.Found current = access.find(account, stream, Permission.STREAMS_WRITE);
+        StreamAccess.Found current = access.find(account, stream, region, Permission.STREAMS_WRITE);
         Etags.require(ifMatch, current.etag());
         ObjectNode config = streams.edited(current, patch, protection, Permission.STREAMS_WRITE);
         if (dryRun) {
@@ -190,10 +194,11 @@ public class StreamResource {
             @PathParam("stream") String stream,
             @HeaderParam("If-Match") String ifMatch,
             @QueryParam("dry_run") boolean dryRun,
+            @QueryParam("region") String region,
             @QueryParam("permanent") boolean permanent) {
         StreamAccess.Found current;
         try {
-            current = access.find(account, stream, Permission.STREAMS_WRITE);
+            current = access.find(account, stream, region, Permission.STREAMS_WRITE);
         } catch (ProblemException gone) {
             if (!permanent || dryRun || gone.code() != ErrorCode.DELETED_RECOVERABLE) {
                 throw gone;

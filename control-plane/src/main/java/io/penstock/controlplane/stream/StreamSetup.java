@@ -19,17 +19,14 @@ public class StreamSetup {
     }
 
     /** @param earlier when a run of the same call began that may have made the stream */
-    public void create(String account, StreamKind kind, ObjectNode config, boolean dryRun, Optional<Instant> earlier) {
+    public StreamAccess.Found create(
+            String account, StreamKind kind, ObjectNode config, boolean dryRun, Optional<Instant> earlier) {
         StreamForms.requireName(config);
         Permission permission = kind == StreamKind.KV_BUCKET ? Permission.KV_WRITE : Permission.STREAMS_WRITE;
         StreamAccess.Ground ground = access.ground(account, config.path("name").asText(), permission);
         Streams.Wish wish = new Streams.Wish(
                 kind, StreamForms.withDefaults(config, ground.replicas()), ground.protects(), false, earlier);
-        if (dryRun) {
-            streams.tryCreate(account, ground, wish);
-        } else {
-            streams.create(account, ground, wish);
-        }
+        return dryRun ? streams.tryCreate(account, ground, wish) : streams.create(account, ground, wish);
     }
 
     public void addSubject(String account, String stream, String subject, boolean dryRun) {

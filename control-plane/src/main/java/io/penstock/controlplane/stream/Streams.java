@@ -8,6 +8,7 @@ import io.penstock.controlplane.broker.ConfigCodec;
 import io.penstock.controlplane.broker.Configs;
 import io.penstock.controlplane.broker.JetStream;
 import io.penstock.controlplane.broker.MetadataFlag;
+import io.penstock.controlplane.broker.StreamPlace;
 import io.penstock.controlplane.broker.Views;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
@@ -46,6 +47,9 @@ public class Streams {
 
     @Inject
     StreamChecks checks;
+
+    @Inject
+    Placing placing;
 
     @Inject
     BrokerAudit audit;
@@ -88,9 +92,10 @@ public class Streams {
     }
 
     Found create(String account, StreamAccess.Ground ground, Wish wish) {
+        JetStream there = placing.forNew(ground.regions(), wish.config());
         toReplace(account, ground, wish).ifPresent(deleted -> {
             // The deleted stream is lost for good, so the broker must be willing to make the new one.
-            checks.replace(account, wish.forBroker(), jetStream.stream(account, wish.name()));
+            checks.through(there).replace(account, wish.forBroker(), jetStream.stream(account, wish.name()));
             trash.purge(deleted);
         });
         JsonNode info = audit.around(
@@ -98,7 +103,7 @@ public class Streams {
                 wish.kind().noun() + ".created",
                 wish.kind().path(account, wish.name()),
                 Map.of("config", shown(wish.config())),
-                () -> jetStream.ensure(account, "STREAM.CREATE." + wish.name(), wish.forBroker()),
+                () -> there.ensure(account, "STREAM.CREATE." + wish.name(), wish.forBroker()),
                 (scope, made) -> {
                     if (ground.record().isPresent()) {
                         trash.forget(account, wish.name());
@@ -112,9 +117,10 @@ public class Streams {
 
     /** The stream as {@link #create} would make it, or the refusal that it would get. */
     Found tryCreate(String account, StreamAccess.Ground ground, Wish wish) {
+        StreamChecks there = checks.through(placing.forNew(ground.regions(), wish.config()));
         JsonNode config = toReplace(account, ground, wish).isPresent()
-                ? checks.replace(account, wish.forBroker(), jetStream.stream(account, wish.name()))
-                : checks.create(account, wish.forBroker());
+                ? there.replace(account, wish.forBroker(), jetStream.stream(account, wish.name()))
+                : there.create(account, wish.forBroker());
         ObjectNode info = NODES.objectNode();
         info.set("config", config);
         info.put("created", clock.instant().toString());
@@ -181,7 +187,9 @@ public class Streams {
                 kind.noun() + (isPromotion(current.info().path("config"), config) ? ".promoted" : ".updated"),
                 kind.path(account, name),
                 Map.of("changes", changes(current, config), "deletion_protection", protection),
-                () -> same ? current.info() : jetStream.ensure(account, "STREAM.UPDATE." + name, config),
+                () -> same
+                        ? current.info()
+                        : jetStream.of(current.info()).ensure(account, "STREAM.UPDATE." + name, config),
                 (scope, updated) -> {
                     if (protection != current.deletionProtection()) {
                         records.protect(scope, account, name, protection);
@@ -196,7 +204,7 @@ public class Streams {
             return new Found(current.account(), current.info(), false);
         }
         ObjectNode info = current.info().deepCopy();
-        info.set("config", checks.update(current.account(), config));
+        info.set("config", checks.through(jetStream.of(current.info())).update(current.account(), config));
         return new Found(current.account(), info, false);
     }
 
@@ -216,6 +224,11 @@ public class Streams {
                     "It is protected from deletion. Set deletion_protection to false first.");
         }
         boolean empty = current.info().at("/state/messages").asLong() == 0;
+        if (!permanent && !empty && !StreamPlace.namesakes(current.info()).isEmpty()) {
+            throw ProblemException.of(
+                    ErrorCode.STATE_CONFLICT,
+                    "A deleted stream keeps its name, so the conflict would stay. Copy what you need, then delete it with permanent=true.");
+        }
         return permanent || empty ? null : trash.purgeAt();
     }
 
@@ -231,7 +244,7 @@ public class Streams {
                     kind.noun() + ".deleted",
                     kind.path(account, name),
                     details,
-                    () -> jetStream.delete(account, "STREAM.DELETE." + name),
+                    () -> jetStream.of(current.info()).delete(account, "STREAM.DELETE." + name),
                     (scope, answer) -> records.forget(account, name));
             return;
         }

@@ -3,6 +3,8 @@ package io.penstock.controlplane.tenancy;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.inject.Inject;
 import jakarta.persistence.EntityManager;
+import java.util.List;
+import java.util.Optional;
 
 /** Keeps which organisation and project an id belongs to, in the transaction that makes or deletes the object. */
 @ApplicationScoped
@@ -33,6 +35,17 @@ public class Locator {
                 .setParameter(2, orgId)
                 .setParameter(3, projectId)
                 .executeUpdate();
+    }
+
+    /** In a worker's transaction; empty for an account that has been purged. */
+    public Optional<String> organizationOfAccount(String account) {
+        database.createNativeQuery("select set_config('app.account_id', ?1, true)")
+                .setParameter(1, account)
+                .getSingleResult();
+        List<?> found = database.createNativeQuery("select org_id from resource_locator where id = ?1")
+                .setParameter(1, account)
+                .getResultList();
+        return found.stream().findFirst().map(String.class::cast);
     }
 
     public void remove(String id) {

@@ -9,13 +9,15 @@ import java.util.List;
 public final class Listing {
     private Listing() {}
 
-    private static String name(ObjectNode shown) {
-        return shown.path("name").asText();
+    /** Two regions may have one name after a partition. No name contains a space. */
+    private static String position(ObjectNode shown) {
+        String name = shown.path("name").asText();
+        return shown.hasNonNull("region") ? name + " " + shown.get("region").asText() : name;
     }
 
     public static Paging.Page<ObjectNode> page(Paging paging, UriInfo uri, List<ObjectNode> all) {
         List<ObjectNode> sorted =
-                all.stream().sorted(Comparator.comparing(Listing::name)).toList();
-        return paging.slice(paging.window(uri), sorted, Listing::name);
+                all.stream().sorted(Comparator.comparing(Listing::position)).toList();
+        return paging.slice(paging.window(uri), sorted, Listing::position);
     }
 }

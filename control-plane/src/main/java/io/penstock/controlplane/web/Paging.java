@@ -1,5 +1,6 @@
 package io.penstock.controlplane.web;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Window;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -24,8 +25,23 @@ public class Paging {
     @Inject
     RequestInfo request;
 
-    /** A page of rows. */
-    public record Page<T>(List<T> data, Links page) {}
+    /**
+     * A page of rows.
+     *
+     * @param missingRegions regions that could not be asked for their rows
+     */
+    public record Page<T>(
+            List<T> data,
+            Links page,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> missingRegions) {
+        public Page(List<T> data, Links page) {
+            this(data, page, List.of());
+        }
+
+        public Page<T> without(List<String> regions) {
+            return new Page<>(data, page, regions);
+        }
+    }
 
     /** Cursors around a page. */
     public record Links(String next, String prev, int size) {}

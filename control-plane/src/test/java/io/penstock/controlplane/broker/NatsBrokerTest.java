@@ -63,7 +63,7 @@ class NatsBrokerTest {
         broker.clock = Clock.offset(Clock.systemUTC(), Duration.ofMinutes(10));
         broker.ids = new Ids(broker.clock);
         broker.accountService = new TestingAccountService();
-        broker.urls = List.of(url);
+        broker.addresses = account -> List.of(url);
         // A node without accounts has no management connections.
         broker.inboxPrefix = "_INBOX.";
         return broker;

@@ -1,0 +1,95 @@
+package io.penstock.controlplane.failover;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.controlplane.audit.BrokerAudit;
+import io.penstock.controlplane.broker.JetStream;
+import io.penstock.controlplane.broker.MetadataFlag;
+import io.penstock.controlplane.problem.ErrorCode;
+import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.controlplane.stream.StreamAccess.Found;
+import io.penstock.controlplane.stream.StreamKind;
+import jakarta.enterprise.context.ApplicationScoped;
+import java.util.List;
+import java.util.Map;
+
+/** Makes a mirror take the place of its origin. */
+@ApplicationScoped
+class Promotions {
+    private final JetStream jetStream;
+    private final BrokerAudit audit;
+
+    Promotions(JetStream jetStream, BrokerAudit audit) {
+        this.jetStream = jetStream;
+        this.audit = audit;
+    }
+
+    record Promoted(Found stream, Origin origin) {}
+
+    /** The broker marks a stream that it has promoted. */
+    static boolean wasPromoted(Found stream) {
+        JsonNode config = stream.info().path("config");
+        return !config.hasNonNull("mirror") && config.path("metadata").has(MetadataFlag.PROMOTION_KEY);
+    }
+
+    /** 409 unless the stream mirrors another stream of its account. */
+    Origin origin(Found mirror) {
+        JsonNode source = mirror.info().at("/config/mirror");
+        if (!source.isObject()) {
+            throw ProblemException.of(ErrorCode.STATE_CONFLICT, "The stream is not a mirror.");
+        }
+        if (source.hasNonNull("external")) {
+            throw ProblemException.of(
+                    ErrorCode.STATE_CONFLICT,
+                    "Its origin is in another account or at an edge site. Promote it with a PATCH that sets mirror to null.");
+        }
+        String name = source.path("name").asText();
+        try {
+            return Origin.reachable(name, mirror.info(), jetStream.stream(mirror.account(), name));
+        } catch (ProblemException refused) {
+            return switch (refused.code()) {
+                case NOT_FOUND -> Origin.deleted(name, mirror.info());
+                case UNAVAILABLE, BROKER_TIMEOUT -> Origin.unreachable(name, mirror.info());
+                default -> throw refused;
+            };
+        }
+    }
+
+    /** @param subjects null for those of the origin */
+    Promoted promote(Found mirror, List<String> subjects) {
+        Origin origin = origin(mirror);
+        String account = mirror.account();
+        ObjectNode body = JsonNodeFactory.instance.objectNode();
+        if (subjects != null) {
+            subjects.forEach(body.putArray("subjects")::add);
+        }
+        JsonNode info = audit.around(
+                account,
+                "stream.promoted",
+                StreamKind.STREAM.path(account, mirror.name()),
+                Map.of(
+                        "origin",
+                        origin.name(),
+                        "origin_state",
+                        origin.state().word(),
+                        "lag",
+                        origin.lag(),
+                        "last_seq",
+                        origin.mirrorLastSeq()),
+                () -> jetStream.ensure(account, "STREAM.PROMOTE." + mirror.name(), body));
+        return new Promoted(new Found(account, info, mirror.deletionProtection()), settled(account, origin, info));
+    }
+
+    /** An origin that was reachable has stopped by now, so what it keeps for itself can be counted. */
+    private Origin settled(String account, Origin before, JsonNode promoted) {
+        if (before.state() != Origin.State.REACHABLE) {
+            return before;
+        }
+        try {
+            return before.afterPromotion(promoted, jetStream.stream(account, before.name()));
+        } catch (ProblemException lost) {
+            return Origin.unreachable(before.name(), promoted);
+        }
+    }
+}
