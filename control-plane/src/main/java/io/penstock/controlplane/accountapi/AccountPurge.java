@@ -33,6 +33,7 @@ public class AccountPurge implements DueHandler {
             "share",
             "stream_share",
             "account_export",
+            "edge_site",
             "issuance",
             "broker_user",
             "signing_key_group");
