@@ -1,6 +1,7 @@
 package io.penstock.broker;
 
 import io.penstock.broker.metering.TrafficStats;
+import io.penstock.broker.region.RegionView;
 import io.penstock.broker.route.RouteTotals;
 import java.time.Instant;
 
@@ -24,4 +25,5 @@ public record BrokerStats(
         int accounts,
         int activeAccounts,
         RouteTotals routes,
-        LeafNodes.Totals leaves) {}
+        LeafNodes.Totals leaves,
+        RegionView.Totals gateways) {}

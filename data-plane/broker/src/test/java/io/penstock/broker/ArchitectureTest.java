@@ -20,7 +20,8 @@ class ArchitectureTest {
     /** A package may use the packages of the layers after its own. */
     private static final List<List<String>> LAYERS = List.of(
             List.of("node"),
-            List.of("websocket", "cluster"),
+            List.of("websocket", "cluster", "gateway"),
+            List.of("remote"),
             List.of("leafnode"),
             List.of("client"),
             List.of("account"),

@@ -23,6 +23,12 @@ final class ListenerLog {
             log.info("Listening for route connections on "
                     + hostPort(options.broker().cluster().host(), cluster));
         }
+        InetSocketAddress gateway = broker.regions().address();
+        if (gateway != null) {
+            log.info("Gateway name is " + broker.regions().own());
+            log.info("Listening for gateways connections on "
+                    + hostPort(options.broker().gateway().host(), gateway));
+        }
         InetSocketAddress leaves = broker.leaves().address();
         if (leaves != null) {
             log.info("Listening for leafnode connections on "

@@ -471,7 +471,8 @@ final class Node implements Source {
                 monitoring == null ? null : monitoring.secureAddress(),
                 broker.webSocketAddress(),
                 webSocketTls,
-                broker.clusterAddress());
+                broker.clusterAddress(),
+                broker.regions().address());
         try {
             portsFile = PortsFile.write(
                     options.portsFileDirectory(), System.getProperty("penstock.executable", Main.COMMAND), listeners);

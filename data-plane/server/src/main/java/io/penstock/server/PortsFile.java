@@ -46,6 +46,7 @@ final class PortsFile {
      * @param tls whether clients use TLS
      * @param webSocketTls whether WebSocket clients do
      * @param cluster where other nodes connect
+     * @param gateway where other regions connect
      */
     record Listeners(
             InetSocketAddress client,
@@ -54,7 +55,8 @@ final class PortsFile {
             InetSocketAddress secureMonitoring,
             InetSocketAddress webSocket,
             boolean webSocketTls,
-            InetSocketAddress cluster) {
+            InetSocketAddress cluster,
+            InetSocketAddress gateway) {
         private ObjectNode toJson() {
             ObjectNode ports = Nodes.object();
             Nodes.textsIfAny(ports, "nats", urls(tls ? "tls" : "nats", client));
@@ -63,6 +65,7 @@ final class PortsFile {
             Nodes.textsIfAny(ports, "monitoring", http);
             Nodes.textsIfAny(ports, "websocket", urls(webSocketTls ? "wss" : "ws", webSocket));
             Nodes.textsIfAny(ports, "cluster", urls("nats", cluster));
+            Nodes.textsIfAny(ports, "gateway", urls("nats", gateway));
             return ports;
         }
     }

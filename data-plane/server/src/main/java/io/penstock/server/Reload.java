@@ -5,6 +5,7 @@ import io.penstock.broker.auth.OperatorConfig;
 import io.penstock.broker.leaf.LeafListener;
 import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.options.WebSocketOptions;
+import io.penstock.broker.region.GatewayOptions;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.protocol.Durations;
 import io.penstock.server.config.JetStreamSettings;
@@ -52,6 +53,7 @@ record Reload(List<String> changes, boolean auth) {
             new Fixed("Cluster.Host", options -> clustered(options, ClusterOptions::host)),
             new Fixed("Cluster.Port", options -> clustered(options, ClusterOptions::port)),
             new Fixed("Cluster.PeerListen", options -> clustered(options, ClusterOptions::peerListen)),
+            new Fixed("Gateway", options -> gatewayAddress(options.broker().gateway())),
             new Fixed(
                     "Metering.Account",
                     options -> options.metering() == null
@@ -63,6 +65,10 @@ record Reload(List<String> changes, boolean auth) {
             new Fixed("JsAccDefaultDomain", options -> options.broker().leaves().defaultDomains()),
             new Fixed("FeatureFlags", ServerOptions::featureFlags),
             new Fixed("NoSystemAccount", options -> options.auth().systemAccountDisabled()));
+
+    private static String gatewayAddress(GatewayOptions gateway) {
+        return gateway == null ? "none" : gateway.name() + " at " + gateway.host() + ":" + gateway.port();
+    }
 
     private static String leafAddress(LeafListener listener) {
         return listener == null ? "none" : listener.host() + ":" + listener.port();
@@ -104,6 +110,12 @@ record Reload(List<String> changes, boolean auth) {
         changed("cluster name", old.clusterName(), next.clusterName(), changes);
         if (!old.broker().leaves().equals(next.broker().leaves())) {
             changes.add("leafnodes");
+        }
+        GatewayOptions gateway = next.broker().gateway();
+        // Files behind the names may have changed, so TLS is read anew whenever there is any.
+        if (gateway != null
+                && (gateway.tls() != null || !gateway.equals(old.broker().gateway()))) {
+            changes.add("gateway");
         }
         files(old, next, changes);
         jetStream(old.jetStream(), next.jetStream(), changes);

@@ -6,16 +6,18 @@ import io.penstock.broker.ConnectionType;
 import io.penstock.broker.account.ClusterInterest;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.context.OwnAddresses;
+import io.penstock.broker.remote.ClusterLinks;
+import io.penstock.broker.remote.RouteInput;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.ClusterView;
 import io.penstock.broker.route.NodeDescription;
 import io.penstock.broker.route.NodeTls;
 import io.penstock.broker.route.RouteAddress;
 import io.penstock.broker.route.RouteInfo;
-import io.penstock.broker.route.RouteSlots;
 import io.penstock.broker.route.RouteSnapshot;
 import io.penstock.broker.route.RouteTotals;
 import io.penstock.broker.routing.Interest;
+import io.penstock.broker.routing.RemoteServer;
 import io.penstock.broker.transport.Acceptor;
 import io.penstock.broker.transport.ChannelSettings;
 import io.penstock.broker.transport.ErrorText;
@@ -27,6 +29,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -39,7 +42,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The other nodes of the cluster. Who is there is decided on one event loop, the first; routes live on all of them.
  */
-public final class Mesh implements ClusterView, ClusterInterest {
+public final class Mesh implements ClusterView, ClusterInterest, ClusterLinks {
     private static final Logger LOG = LoggerFactory.getLogger(Mesh.class);
     private static final RemoteNode[] NOBODY = {};
 
@@ -159,6 +162,11 @@ public final class Mesh implements ClusterView, ClusterInterest {
     /** Tells the other nodes that clients should come no more. */
     public void lameDuck() {
         lameDuck = true;
+        announce();
+    }
+
+    @Override
+    public void announce() {
         refreshInfo();
         lane.loop.execute(() -> {
             gossip.announce(info);
@@ -183,7 +191,7 @@ public final class Mesh implements ClusterView, ClusterInterest {
         return connections;
     }
 
-    private void refreshInfo() {
+    private synchronized void refreshInfo() {
         info = OwnInfo.of(context, address, lameDuck);
     }
 
@@ -200,7 +208,7 @@ public final class Mesh implements ClusterView, ClusterInterest {
             connections.remove(route);
             counters.add(route);
         });
-        channel.pipeline().addLast("route", new RouteInput(route));
+        channel.pipeline().addLast("route", new RouteInput(route, route.session.parser(), route::label, _ -> {}));
         route.session.start();
         return true;
     }
@@ -453,6 +461,13 @@ public final class Mesh implements ClusterView, ClusterInterest {
     }
 
     private void urlsChanged() {
+        if (context.regions() != null) {
+            context.regions()
+                    .peersChanged(byId.values().stream()
+                            .map(node -> node.info.gateways())
+                            .filter(Objects::nonNull)
+                            .toList());
+        }
         List<RouteInfo> all = new ArrayList<>(List.of(info));
         if (!options().noAdvertise()) {
             byId.values().forEach(node -> all.add(node.info));
@@ -485,21 +500,28 @@ public final class Mesh implements ClusterView, ClusterInterest {
 
     @Override
     public void interestChanged(Interest interest) {
-        for (RemoteNode node : active) {
-            RouteSlots slots = node.slots;
-            RouteConnection route = node.at(slots.count() == 1 ? 0 : slots.of(interest.account()));
-            if (route != null) {
-                route.feed.mark(interest);
-            }
-        }
+        carrying(interest.account(), route -> route.feed.mark(interest));
     }
 
     @Override
     public void accountCreated(LocalAccount account) {
+        carrying(account.name(), route -> route.onLoop(() -> route.interest.accountCreated(account)));
+    }
+
+    @Override
+    public void forEachRoute(String account, Consumer<RemoteServer> action) {
+        carrying(account, route -> {
+            if (route.session.isOpen()) {
+                action.accept(route);
+            }
+        });
+    }
+
+    private void carrying(String account, Consumer<RouteConnection> action) {
         for (RemoteNode node : active) {
-            RouteConnection route = node.at(node.slots.of(account.name()));
+            RouteConnection route = node.at(node.slots.count() == 1 ? 0 : node.slots.of(account));
             if (route != null) {
-                route.onLoop(() -> route.interest.accountCreated(account));
+                action.accept(route);
             }
         }
     }

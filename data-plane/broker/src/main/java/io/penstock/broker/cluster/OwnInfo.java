@@ -46,6 +46,7 @@ final class OwnInfo {
                 cluster.compression(),
                 cluster.permissions(),
                 lameDuck,
-                lameDuck ? List.of() : context.node().leafUrls());
+                lameDuck ? List.of() : context.node().leafUrls(),
+                context.node().gateways());
     }
 }

@@ -5,6 +5,9 @@ import io.penstock.broker.ClosedReason;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.context.OwnAddresses;
 import io.penstock.broker.options.TraceOptions;
+import io.penstock.broker.remote.RemoteInterest;
+import io.penstock.broker.remote.RouteEncoder;
+import io.penstock.broker.remote.RouteTrace;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.RouteAddress;
 import io.penstock.broker.route.RouteInfo;
@@ -12,8 +15,11 @@ import io.penstock.broker.route.RouteSlots;
 import io.penstock.broker.route.RouteSnapshot;
 import io.penstock.broker.route.RouteSnapshot.RouteInterest;
 import io.penstock.broker.routing.Envelope;
+import io.penstock.broker.routing.Interest;
 import io.penstock.broker.routing.Origin;
 import io.penstock.broker.routing.RemoteServer;
+import io.penstock.broker.routing.SubscriptionTarget;
+import io.penstock.broker.tracing.Peer;
 import io.penstock.broker.transport.ErrorText;
 import io.penstock.broker.transport.Lane;
 import io.penstock.broker.transport.LoopLane;
@@ -41,7 +47,7 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
     final ClusterContext context;
     final Mesh mesh;
     final RouteSession session;
-    final InterestFeed feed;
+    final RouteFeed feed;
     final RemoteInterest interest;
     /** Whether this node dialled. */
     final boolean solicited;
@@ -85,8 +91,8 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
         this.host = peer.getAddress().getHostAddress();
         this.port = peer.getPort();
 
-        this.feed = new InterestFeed(this);
-        this.interest = new RemoteInterest(this);
+        this.feed = new RouteFeed(this);
+        this.interest = new RemoteInterest(context.registry(), () -> options.permissions(), this::target);
         this.session = new RouteSession(this, admission, dial);
         backpressure.apply(
                 context.options().maxPending() * PENDING_FACTOR,
@@ -125,9 +131,17 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
         }
     }
 
+    /** Messages for another region take this node's own gateway, whichever node told of the interest. */
+    private SubscriptionTarget.Remote target(Interest wanted) {
+        RemoteServer server = wanted.region() == null || context.regions() == null
+                ? this
+                : context.regions().region(wanted.region());
+        return new SubscriptionTarget.Remote(server, wanted.leafCluster(), false);
+    }
+
     private void applyTrace() {
         TraceOptions wanted = context.options().trace();
-        trace = wanted.clients() ? new RouteTrace(wanted, this) : null;
+        trace = wanted.clients() ? new RouteTrace(wanted, this::label) : null;
     }
 
     /** How the log names it. */
@@ -233,8 +247,8 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
     }
 
     @Override
-    public long connectionId() {
-        return id;
+    public Peer peer() {
+        return new Peer(Peer.Kind.ROUTE, id, serverName());
     }
 
     @Override
@@ -242,11 +256,11 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
         if (!takesMore(from, message.publisherSocket())) {
             return false;
         }
-        RouteEncoder.write(
-                from.outbox(this), message, !dedicated, !message.leafCluster().isEmpty() && knowsLeaves(), place);
+        boolean tagged = (message.isFromRegion() || !message.leafCluster().isEmpty()) && knowsLeaves();
+        RouteEncoder.write(from.outbox(this), message, !dedicated, tagged, place);
         RouteTrace tracing = trace;
         if (tracing != null) {
-            tracing.routed(message, place);
+            tracing.routed(message, !dedicated, place);
         }
         return true;
     }

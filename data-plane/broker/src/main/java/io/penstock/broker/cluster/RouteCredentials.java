@@ -1,10 +1,8 @@
 package io.penstock.broker.cluster;
 
-import io.penstock.broker.auth.Secrets;
+import io.penstock.broker.remote.Greeting;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.NodeTls;
-import io.penstock.broker.route.RouteAddress;
-import java.util.Objects;
 
 /**
  * By what new routes are let in. One value, so that no greeting during a reload meets options that leave the judging to
@@ -16,14 +14,6 @@ import java.util.Objects;
 record RouteCredentials(ClusterOptions options, NodeTls tls, String dialSecret) {
     /** @throws IllegalArgumentException naming the files that cannot be used */
     static RouteCredentials of(ClusterOptions cluster) {
-        String secret = cluster.password();
-        if (secret != null && Secrets.isHashed(secret)) {
-            secret = cluster.routes().stream()
-                    .map(RouteAddress::password)
-                    .filter(Objects::nonNull)
-                    .findFirst()
-                    .orElse(null);
-        }
-        return new RouteCredentials(cluster, NodeTls.of(cluster), secret);
+        return new RouteCredentials(cluster, NodeTls.of(cluster), Greeting.dialSecret(cluster));
     }
 }

@@ -6,8 +6,12 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.penstock.broker.ClosedReason;
 import io.penstock.broker.account.LocalAccount;
-import io.penstock.broker.auth.Secrets;
 import io.penstock.broker.internal.ReadPause;
+import io.penstock.broker.remote.AccountTable;
+import io.penstock.broker.remote.Greeting;
+import io.penstock.broker.remote.InterestTag;
+import io.penstock.broker.remote.MessageReader;
+import io.penstock.broker.remote.RouteInput;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.CompressionMode;
 import io.penstock.broker.route.ForeignServer;
@@ -19,20 +23,12 @@ import io.penstock.broker.route.RouteParser;
 import io.penstock.broker.route.RouteSink;
 import io.penstock.broker.route.RouteSlots;
 import io.penstock.broker.route.WireName;
-import io.penstock.broker.routing.Envelope;
-import io.penstock.broker.routing.Interest;
-import io.penstock.broker.routing.Origin;
-import io.penstock.broker.routing.QueueNames;
-import io.penstock.broker.routing.Router;
-import io.penstock.broker.trace.MessageTraces;
-import io.penstock.broker.tracing.Peer;
 import io.penstock.broker.transport.ErrorText;
 import io.penstock.broker.transport.Lane;
 import io.penstock.protocol.ParseFailure;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,8 +48,6 @@ final class RouteSession implements RouteSink {
     private static final Logger LOG = LoggerFactory.getLogger(RouteSession.class);
     private static final byte[] PING = "PING\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] PONG = "PONG\r\n".getBytes(StandardCharsets.US_ASCII);
-    private static final int LINE_FACTOR = 16;
-    private static final long GREETING_MILLIS = 5000;
 
     /** How far the route has come. */
     private enum Stage {
@@ -81,8 +75,7 @@ final class RouteSession implements RouteSink {
 
     private final RouteParser parser;
     private final AccountTable accounts;
-    private final Router router;
-    private final Origin origin;
+    private final MessageReader reader;
     /** Written by the loop. */
     private volatile Stage stage = Stage.GREETING;
 
@@ -93,11 +86,6 @@ final class RouteSession implements RouteSink {
     private String refusal;
     private volatile CompressionMode compression = CompressionMode.OFF;
 
-    /** Written by the loop. */
-    private final AtomicLong inMessages = new AtomicLong();
-
-    private final AtomicLong inBytes = new AtomicLong();
-
     RouteSession(RouteConnection route, RouteCredentials admission, RouteDial dial) {
         this.route = route;
         this.context = route.context;
@@ -106,9 +94,8 @@ final class RouteSession implements RouteSink {
         this.said = mesh.info();
         this.tls = admission.tls();
         this.dialSecret = admission.dialSecret();
-        this.parser = new RouteParser(this, context.options().maxControlLine() * LINE_FACTOR);
-        this.router = context.routers().of(route.lane);
-        this.origin = new Origin.Remote(route);
+        this.parser = new RouteParser(this, context.options().maxControlLine() * Greeting.LINE_FACTOR);
+        this.reader = new MessageReader(context.node(), context.routers().of(route.lane), route, route::peer, _ -> {});
         this.accounts = new AccountTable(context.registry());
     }
 
@@ -136,11 +123,11 @@ final class RouteSession implements RouteSink {
     }
 
     long inMessages() {
-        return inMessages.get();
+        return reader.messages();
     }
 
     long inBytes() {
-        return inBytes.get();
+        return reader.bytes();
     }
 
     private ClusterOptions options() {
@@ -149,10 +136,9 @@ final class RouteSession implements RouteSink {
 
     /** Begins the greeting. */
     void start() {
-        long most = dial == null ? options().authTimeout().toMillis() : GREETING_MILLIS;
         timer = route.lane.loop.schedule(
                 () -> route.close(ClosedReason.AUTHENTICATION_TIMEOUT, ErrorText.AUTHENTICATION_TIMEOUT),
-                most + (options().tls() == null ? 0 : options().tls().timeout().toMillis()),
+                Greeting.timeoutMillis(options(), dial != null),
                 TimeUnit.MILLISECONDS);
         if (dial == null) {
             route.send(said.line());
@@ -306,26 +292,15 @@ final class RouteSession implements RouteSink {
     private void judge() {
         stage = Stage.JUDGED;
         judging = route.pauseInput();
-        if (!options().asksForPassword()) {
-            place();
-            return;
-        }
-        String user = options().user();
-        RouteConnect shown = connect;
-        // A hashed secret takes longer than a loop may be held up.
-        Thread.startVirtualThread(() -> {
-            boolean secret = Secrets.matches(options().password(), shown.password() == null ? "" : shown.password());
-            boolean known = secret && user.equals(shown.user());
-            route.onLoop(() -> {
-                if (stage != Stage.JUDGED) {
-                    return;
-                }
-                if (known) {
-                    place();
-                } else {
-                    unauthorized("wrong user or password of the cluster");
-                }
-            });
+        Greeting.checkSecret(route, options(), connect.user(), connect.password(), known -> {
+            if (stage != Stage.JUDGED) {
+                return;
+            }
+            if (known) {
+                place();
+            } else {
+                unauthorized("wrong user or password of the cluster");
+            }
         });
     }
 
@@ -430,23 +405,19 @@ final class RouteSession implements RouteSink {
             unauthorized("messages before CONNECT");
             return;
         }
-        switch (failure) {
-            case UNKNOWN_OPERATION -> route.close(ClosedReason.PROTOCOL_VIOLATION, ErrorText.UNKNOWN_OPERATION);
-            case CONTROL_LINE_TOO_LONG -> route.close(ClosedReason.MAX_CONTROL_LINE_EXCEEDED, ErrorText.CONTROL_LINE);
-            default -> route.close(ClosedReason.PROTOCOL_VIOLATION, null);
-        }
+        Greeting.closeUnreadable(route, failure);
     }
 
     // Messages.
 
     @Override
-    public void onInterest(String leafCluster, String account, String pattern, String queue, int weight) {
+    public void onInterest(String tag, String account, String pattern, String queue, int weight) {
         if (route.trace != null) {
             route.trace.heardInterest(account, pattern, queue, weight);
         }
         route.lane.spend(Lane.WORK_BETWEEN_CHECKS);
         String name = account == null ? route.slots().account(route.slot()) : WireName.decode(account);
-        route.interest.set(new Interest(name, pattern, queue, leafCluster), weight);
+        route.interest.set(InterestTag.read(tag, name, pattern, queue), weight);
     }
 
     @Override
@@ -454,52 +425,7 @@ final class RouteSession implements RouteSink {
         if (route.trace != null) {
             route.trace.heard(message, bytes);
         }
-        int size = message.contentLength();
-        inMessages.lazySet(inMessages.get() + 1);
-        inBytes.lazySet(inBytes.get() + size);
-        LocalAccount account = account(message, bytes);
-        Envelope envelope = account == null ? null : router.begin();
-        if (envelope == null) {
-            return;
-        }
-        try {
-            envelope.open(origin, account);
-            boolean traced = message.queueCount() > 0
-                    && QueueNames.isTraceMark(bytes, message.queueOffset(0), message.queueLength(0));
-            describe(message, bytes, envelope, traced ? 1 : 0);
-            if (!traced || startTrace(envelope)) {
-                router.route(envelope);
-            }
-        } finally {
-            router.end(envelope);
-        }
-    }
-
-    /** The publisher's node has checked its permissions. */
-    private boolean startTrace(Envelope envelope) {
-        Peer peer = new Peer(Peer.Kind.ROUTE, route.id, route.serverName());
-        return MessageTraces.start(context.node(), envelope, peer, _ -> true) instanceof MessageTraces.Verdict.Route;
-    }
-
-    private static void describe(RouteParser message, byte[] bytes, Envelope envelope, int firstQueue) {
-        envelope.setSubject(bytes, message.subjectOffset(), message.subjectLength(), message.subjectHash(bytes));
-        if (message.clusterLength() > 0) {
-            envelope.leafCluster().set(bytes, message.clusterOffset(), message.clusterLength());
-        }
-        if (message.hasShown()) {
-            envelope.shownSlice().set(message.shown(bytes));
-        }
-        envelope.replySlice().set(bytes, message.replyOffset(), message.replyLength());
-        envelope.content()
-                .setParsed(
-                        bytes,
-                        message.contentOffset(),
-                        message.headerLength(),
-                        message.contentLength(),
-                        message.tailOffset());
-        for (int i = firstQueue; i < message.queueCount(); i++) {
-            envelope.queues().add(bytes, message.queueOffset(i), message.queueLength(i));
-        }
+        reader.read(message, bytes, account(message, bytes));
     }
 
     private LocalAccount account(RouteParser message, byte[] bytes) {

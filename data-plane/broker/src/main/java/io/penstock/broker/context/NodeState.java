@@ -3,6 +3,7 @@ package io.penstock.broker.context;
 import io.penstock.broker.ServerIdentity;
 import io.penstock.broker.memory.NodeMemory;
 import io.penstock.broker.options.BrokerOptions;
+import io.penstock.broker.route.GatewayGossip;
 import io.penstock.broker.route.NodeDescription;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -21,6 +22,7 @@ public final class NodeState {
     private volatile InetSocketAddress clientAddress;
     private volatile InetSocketAddress webSocketAddress;
     private volatile List<String> leafUrls = List.of();
+    private volatile GatewayGossip gateways;
     private volatile boolean lameDuck;
 
     public NodeState(BrokerOptions options, ServerIdentity identity) {
@@ -82,6 +84,15 @@ public final class NodeState {
 
     public void setLeafUrls(List<String> urls) {
         leafUrls = urls;
+    }
+
+    /** What the other nodes of the cluster are told of this node's gateways; null without any. */
+    public GatewayGossip gateways() {
+        return gateways;
+    }
+
+    public void setGateways(GatewayGossip gossip) {
+        gateways = gossip;
     }
 
     public boolean isLameDuck() {

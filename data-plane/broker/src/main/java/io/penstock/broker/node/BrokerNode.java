@@ -26,6 +26,7 @@ import io.penstock.broker.cluster.Mesh;
 import io.penstock.broker.cluster.NoCluster;
 import io.penstock.broker.context.EventListeners;
 import io.penstock.broker.context.NodeState;
+import io.penstock.broker.gateway.Gateways;
 import io.penstock.broker.leafnode.LeafContext;
 import io.penstock.broker.leafnode.Leaves;
 import io.penstock.broker.leafnode.OpenLinks;
@@ -57,6 +58,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,6 +91,9 @@ final class BrokerNode implements Broker {
     /** Null on a node that stands alone. */
     private final Mesh mesh;
 
+    /** Null without a gateway block. */
+    private final Gateways gateways;
+
     BrokerNode(BrokerOptions options, ServerIdentity identity) {
         node = new NodeState(options, identity);
         vertx = EventLoops.vertx(options);
@@ -98,10 +103,12 @@ final class BrokerNode implements Broker {
         JetStreamListeners jetStream = new JetStreamListeners();
         registry = new LocalRegistry(node, events, routers, jetStream);
         clients = new ClientRegistry(node, events, timer);
+        gateways = options.gateway() == null ? null : new Gateways(node, (VertxInternal) vertx, routers, registry);
         mesh = options.cluster() == null
                 ? null
-                : new Mesh(new ClusterContext(node, (VertxInternal) vertx, routers, registry, this::urlsChanged));
-        registry.begin(mesh);
+                : new Mesh(new ClusterContext(
+                        node, (VertxInternal) vertx, routers, registry, this::urlsChanged, gateways));
+        registry.begin(AllInterest.of(mesh, gateways));
         access = new ClientAccess(registry.getOrCreate(AccountRegistry.GLOBAL));
         ServerInfo serverInfo = new ServerInfo(node, access, mesh == null ? type -> List.of() : mesh::announcedUrls);
         clientContext = new ClientContext(node, routers, clients, access, serverInfo, jetStream);
@@ -125,7 +132,7 @@ final class BrokerNode implements Broker {
 
     @Override
     public RegionView regions() {
-        return RegionView.NONE;
+        return gateways == null ? RegionView.NONE : gateways;
     }
 
     @Override
@@ -171,8 +178,7 @@ final class BrokerNode implements Broker {
     @Override
     public CompletionStage<Void> start() {
         try {
-            access.loadTls(options());
-            leaves.loadTls(options());
+            loadTls(options());
         } catch (IllegalArgumentException e) {
             return Future.<Void>failedFuture(e).toCompletionStage();
         }
@@ -181,8 +187,17 @@ final class BrokerNode implements Broker {
                 .compose(ignored -> openWebSockets())
                 .compose(ignored -> leaves.listen())
                 .compose(ignored -> mesh == null ? Future.succeededFuture() : mesh.start())
+                .compose(ignored -> gateways == null ? Future.succeededFuture() : gateways.start(mesh))
                 .onSuccess(ignored -> leaves.dial())
                 .toCompletionStage();
+    }
+
+    private void loadTls(BrokerOptions options) {
+        access.loadTls(options);
+        leaves.loadTls(options);
+        if (gateways != null) {
+            gateways.loadTls(options.gateway());
+        }
     }
 
     private Future<Void> openClients() {
@@ -245,12 +260,14 @@ final class BrokerNode implements Broker {
 
     @Override
     public void reload(BrokerOptions changed) {
-        access.loadTls(changed);
-        leaves.loadTls(changed);
+        loadTls(changed);
         node.setOptions(changed);
         leaves.reload();
         if (mesh != null) {
             mesh.reload();
+        }
+        if (gateways != null) {
+            gateways.reload();
         }
         clients.reload(access);
     }
@@ -260,6 +277,9 @@ final class BrokerNode implements Broker {
         events.tell(BrokerEvents::lameDuckStarted);
         if (mesh != null) {
             mesh.lameDuck();
+        }
+        if (gateways != null) {
+            gateways.lameDuck();
         }
         return lameDuck.start(this::unbind);
     }
@@ -280,8 +300,11 @@ final class BrokerNode implements Broker {
         return unbind().compose(ignored -> {
                     clients.all().forEach(connection -> connection.close(ClosedReason.SERVER_SHUTDOWN));
                     leaves.stop();
-                    return awaitChannelsClosed(System.nanoTime());
+                    return awaitClosed(() -> clients.hasOpenSockets() || leaves.hasOpenSockets(), System.nanoTime());
                 })
+                .compose(ignored -> gateways == null
+                        ? Future.succeededFuture()
+                        : gateways.stop().compose(_ -> awaitClosed(gateways::hasOpenSockets, System.nanoTime())))
                 .compose(ignored -> stopMesh(System.nanoTime()))
                 .compose(ignored -> vertx.close())
                 .onComplete(ignored -> lanes.close())
@@ -303,12 +326,11 @@ final class BrokerNode implements Broker {
         return vertx.timer(10).compose(ignored -> awaitMeshQuiet(since));
     }
 
-    private Future<Void> awaitChannelsClosed(long since) {
-        if (!(clients.hasOpenSockets() || leaves.hasOpenSockets())
-                || System.nanoTime() - since > TimeUnit.MILLISECONDS.toNanos(STOP_MILLIS)) {
+    private Future<Void> awaitClosed(BooleanSupplier hasOpenSockets, long since) {
+        if (!hasOpenSockets.getAsBoolean() || System.nanoTime() - since > TimeUnit.MILLISECONDS.toNanos(STOP_MILLIS)) {
             return Future.succeededFuture();
         }
-        return vertx.timer(2).compose(ignored -> awaitChannelsClosed(since));
+        return vertx.timer(2).compose(ignored -> awaitClosed(hasOpenSockets, since));
     }
 
     @Override
@@ -377,7 +399,8 @@ final class BrokerNode implements Broker {
                 accounts.size(),
                 active,
                 mesh == null ? RouteTotals.NONE : mesh.totals(),
-                leaves.totals());
+                leaves.totals(),
+                regions().totals());
     }
 
     @Override

@@ -27,7 +27,8 @@ public final class ForeignServer {
                 + " and Penstock forms clusters with Penstock nodes only; move streams by backup and restore";
     }
 
-    private static String printable(String text) {
+    /** A short form of a text from the wire that cannot break a line or its quotes. */
+    public static String printable(String text) {
         return text.substring(0, Math.min(text.length(), MAX_NAME)).replaceAll("[\\p{Cntrl}'\"]", "?");
     }
 }

@@ -31,6 +31,7 @@ import java.util.TreeSet;
  * @param lameDuck whether clients should go elsewhere
  * @param queueRelay whether it understands messages that another node passes on for a queue group
  * @param traces whether it continues the trace of a message
+ * @param gateways null unless it has gateways, and so reads the lines that name a region
  */
 public record RouteInfo(
         NodeDescription node,
@@ -51,7 +52,8 @@ public record RouteInfo(
         boolean lameDuck,
         boolean queueRelay,
         boolean traces,
-        Leaves leaves) {
+        Leaves leaves,
+        GatewayGossip gateways) {
     private static final ObjectMapper JSON = new ObjectMapper();
     /** Level of the protocol between nodes. */
     private static final int LEVEL = 2;
@@ -88,7 +90,8 @@ public record RouteInfo(
             CompressionMode compression,
             RoutePermissions permissions,
             boolean lameDuck,
-            List<String> leafUrls) {
+            List<String> leafUrls,
+            GatewayGossip gateways) {
         this(
                 node,
                 host,
@@ -108,7 +111,8 @@ public record RouteInfo(
                 lameDuck,
                 true,
                 true,
-                new Leaves(true, leafUrls));
+                new Leaves(true, leafUrls),
+                gateways);
     }
 
     /** The same, for one connection. */
@@ -132,7 +136,8 @@ public record RouteInfo(
                 lameDuck,
                 queueRelay,
                 traces,
-                leaves);
+                leaves,
+                gateways);
     }
 
     /** The same, told to others. */
@@ -156,7 +161,8 @@ public record RouteInfo(
                 lameDuck,
                 queueRelay,
                 traces,
-                leaves);
+                leaves,
+                gateways);
     }
 
     /** The line that says it. */
@@ -185,6 +191,9 @@ public record RouteInfo(
         flag(json, "traces", traces);
         flag(json, "leaf_origins", leaves.understood());
         list(json, "leafnode_urls", leaves.urls());
+        if (gateways != null) {
+            gateways.writeTo(json);
+        }
         json.put("compression", compression.text());
         subjects(json, "import", permissions.imports());
         subjects(json, "export", permissions.exports());
@@ -233,7 +242,7 @@ public record RouteInfo(
         }
     }
 
-    private static void list(ObjectNode json, String name, Iterable<String> values) {
+    static void list(ObjectNode json, String name, Iterable<String> values) {
         ArrayNode array = JSON.createArrayNode();
         values.forEach(array::add);
         if (!array.isEmpty()) {
@@ -285,10 +294,11 @@ public record RouteInfo(
                 json.path("ldm").asBoolean(),
                 json.path("queue_relay").asBoolean(),
                 json.path("traces").asBoolean(),
-                new Leaves(json.path("leaf_origins").asBoolean(), texts(json.path("leafnode_urls"))));
+                new Leaves(json.path("leaf_origins").asBoolean(), texts(json.path("leafnode_urls"))),
+                GatewayGossip.read(json));
     }
 
-    private static List<String> texts(JsonNode array) {
+    static List<String> texts(JsonNode array) {
         List<String> texts = new ArrayList<>();
         array.forEach(one -> texts.add(one.asText()));
         return texts.stream().distinct().toList();

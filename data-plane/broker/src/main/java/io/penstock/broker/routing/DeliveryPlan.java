@@ -1,14 +1,17 @@
 package io.penstock.broker.routing;
 
 import io.penstock.broker.permission.DenyFilter;
+import io.penstock.broker.region.RegionSubjects;
 import io.penstock.broker.transport.Slice;
 import io.penstock.protocol.SubjectTree;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Everything that is to be done with a message of one subject in one account, worked out once: denied subscriptions left
@@ -22,7 +25,7 @@ final class DeliveryPlan {
 
     final Hop[] plain;
     final Group[] groups;
-    /** Other nodes that want it for themselves or for a queue group. */
+    /** Other nodes and regions that want it for themselves or for a queue group. */
     final Node[] nodes;
 
     /** Leaf links of this node that want it. */
@@ -39,7 +42,7 @@ final class DeliveryPlan {
     int receivers() {
         int count = plain.length + nodes.length + links.length;
         for (Group group : groups) {
-            count += 1 + group.here.length + group.behindLeaves.length;
+            count += 1 + group.here.length + group.behindLeaves.length + group.inRegions.length;
         }
         return count;
     }
@@ -94,7 +97,17 @@ final class DeliveryPlan {
         /** Members behind leaf links, which are chosen when the cluster has none of its own. */
         final LeafPlan.Member[] behindLeaves;
 
-        Group(byte[] name, Hop[] here, int[] elsewhere, int[] weights, LeafPlan.Member[] behindLeaves) {
+        /** Members in other regions, which are chosen when this region has none at all. */
+        final LeafPlan.Member[] inRegions;
+
+        Group(
+                byte[] name,
+                Hop[] here,
+                int[] elsewhere,
+                int[] weights,
+                LeafPlan.Member[] behindLeaves,
+                LeafPlan.Member[] inRegions) {
+            this.inRegions = inRegions;
             this.behindLeaves = behindLeaves;
             this.name = name;
             this.here = here;
@@ -147,6 +160,8 @@ final class DeliveryPlan {
         private final Map<String, List<Hop>> here = new LinkedHashMap<>();
         private final Map<String, int[]> elsewhere = new LinkedHashMap<>();
 
+        private final Map<String, List<LeafPlan.Member>> inRegions = new LinkedHashMap<>();
+
         /** Null until a subscription concerns a leaf link. */
         private LeafPlan leaves;
 
@@ -188,6 +203,15 @@ final class DeliveryPlan {
             }
             if (sub.target() instanceof SubscriptionTarget.Remote remote) {
                 int place = place(remote.server());
+                if (sub.region() != null) {
+                    byte[] cluster = remote.leafCluster() == null
+                            ? null
+                            : remote.leafCluster().getBytes(StandardCharsets.ISO_8859_1);
+                    inRegions
+                            .computeIfAbsent(sub.queue(), _ -> new ArrayList<>(2))
+                            .add(new LeafPlan.Member(place, cluster, sub.units()));
+                    return;
+                }
                 if (remote.leafCluster() != null) {
                     leaves().addRouted(sub, place);
                     return;
@@ -208,7 +232,8 @@ final class DeliveryPlan {
         private boolean isKeptFrom(SubscriptionEntry sub) {
             DenyFilter filter = sub.original().filter();
             // The account check stands here although the graph is the account's own: it costs nothing per message.
-            if (sub.account() != account) {
+            if (sub.account() != account
+                    || (sub.region() != null && (account.isRegionLocal() || RegionSubjects.staysInside(subject)))) {
                 return true;
             }
             // An importer's permissions speak of subjects as the importer sees them.
@@ -231,7 +256,8 @@ final class DeliveryPlan {
             String node = server.serverName();
             for (int i = 0; i < nodes.size(); i++) {
                 Node known = nodes.get(i);
-                if (known.server().serverName().equals(node)) {
+                if (known.server().kind() == server.kind()
+                        && known.server().serverName().equals(node)) {
                     if (!server.isClosing() && known.server() != server) {
                         nodes.set(i, new Node(server, known.plain(), known.onlyFor()));
                     }
@@ -243,20 +269,14 @@ final class DeliveryPlan {
         }
 
         DeliveryPlan build() {
-            List<Group> groups = new ArrayList<>(here.size());
-            here.forEach((name, hops) -> groups.add(group(name, hops, elsewhere.get(name))));
-            elsewhere.forEach((name, weights) -> {
-                if (!here.containsKey(name)) {
-                    groups.add(group(name, List.of(), weights));
-                }
-            });
+            Set<String> names = new LinkedHashSet<>(here.keySet());
+            names.addAll(elsewhere.keySet());
             if (leaves != null) {
-                for (String name : leaves.groups()) {
-                    if (!here.containsKey(name) && !elsewhere.containsKey(name)) {
-                        groups.add(group(name, List.of(), null));
-                    }
-                }
+                names.addAll(leaves.groups());
             }
+            names.addAll(inRegions.keySet());
+            List<Group> groups = new ArrayList<>(names.size());
+            names.forEach(name -> groups.add(group(name, here.getOrDefault(name, List.of()), elsewhere.get(name))));
             return new DeliveryPlan(
                     plain.toArray(NO_HOPS),
                     groups.toArray(NO_GROUPS),
@@ -286,7 +306,8 @@ final class DeliveryPlan {
                     hops.toArray(NO_HOPS),
                     places,
                     sums,
-                    leaves == null ? LeafPlan.NO_MEMBERS : leaves.members(name));
+                    leaves == null ? LeafPlan.NO_MEMBERS : leaves.members(name),
+                    inRegions.getOrDefault(name, List.of()).toArray(LeafPlan.NO_MEMBERS));
         }
     }
 }

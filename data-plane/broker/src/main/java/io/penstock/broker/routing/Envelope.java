@@ -2,6 +2,7 @@ package io.penstock.broker.routing;
 
 import io.penstock.broker.Account;
 import io.penstock.broker.Connection;
+import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.RoutedMessage;
 import io.penstock.broker.internal.MessageOrigin;
 import io.penstock.broker.internal.ReadPause;
@@ -44,6 +45,9 @@ public final class Envelope implements RoutedMessage {
     /** Whether it came through a service import, so that even the publisher itself may receive it. */
     private boolean forwarded;
 
+    /** Whether it entered this account over a gateway, on this node or another of the cluster. */
+    private boolean fromRegion;
+
     /** Whether tenants must not see it. */
     private boolean hidden;
 
@@ -69,6 +73,7 @@ public final class Envelope implements RoutedMessage {
             account = in;
         }
         forwarded = false;
+        fromRegion = false;
         broken = false;
         shown.clear();
         queues.clear();
@@ -121,6 +126,7 @@ public final class Envelope implements RoutedMessage {
     void copy(Envelope from) {
         open(from.source, from.account);
         forwarded = from.forwarded;
+        fromRegion = from.fromRegion;
         hidden = from.hidden;
         broken = from.broken;
         subject.set(from.subject);
@@ -189,6 +195,11 @@ public final class Envelope implements RoutedMessage {
         return source instanceof Origin.Remote;
     }
 
+    /** Whether another node of the cluster sent it, which has served all other nodes itself. */
+    boolean cameOverRoute() {
+        return source instanceof Origin.Remote remote && remote.server().kind() == ConnectionKind.ROUTER;
+    }
+
     /** Whether only the queue groups in {@link #queues} get it. */
     boolean namesQueues() {
         return isRemote() || (source instanceof Origin.Leaf && !forwarded);
@@ -201,6 +212,14 @@ public final class Envelope implements RoutedMessage {
 
     boolean cameFrom(byte[] cluster) {
         return leafCluster.length() == cluster.length && leafCluster.startsWith(cluster);
+    }
+
+    public boolean isFromRegion() {
+        return fromRegion;
+    }
+
+    public void setFromRegion() {
+        fromRegion = true;
     }
 
     public Slice leafCluster() {
@@ -320,7 +339,8 @@ public final class Envelope implements RoutedMessage {
     }
 
     private Origin.Internal asInternal(Origin.Remote remote) {
-        return new Origin.Internal(remote.server().kind(), account.name());
+        return new Origin.Internal(
+                fromRegion ? ConnectionKind.GATEWAY : remote.server().kind(), account.name());
     }
 
     @Override
@@ -386,6 +406,7 @@ public final class Envelope implements RoutedMessage {
             next.account = (RoutingAccount) to;
             next.forwarded = true;
             next.leafCluster.clear();
+            next.fromRegion = false;
             if (!keepsShown) {
                 next.shown.clear();
             }

@@ -1,14 +1,15 @@
 package io.penstock.broker.routing;
 
 /**
- * What is told over routes: somebody here wants messages of this pattern.
+ * What is told over routes and gateways: somebody wants messages of this pattern.
  *
  * @param queue queue group, or null for every message
- * @param leafCluster the cluster behind a leaf link that wants them, or null for this node itself
+ * @param leafCluster the cluster behind a leaf link that wants them, or null
+ * @param region the other region that wants them, or null for this node
  */
-public record Interest(String account, String pattern, String queue, String leafCluster) {
+public record Interest(String account, String pattern, String queue, String leafCluster, String region) {
     /** The same for a node that knows no leaf links. */
     public Interest untagged() {
-        return leafCluster == null ? this : new Interest(account, pattern, queue, null);
+        return leafCluster == null ? this : new Interest(account, pattern, queue, null, region);
     }
 }

@@ -168,10 +168,12 @@ public final class InterestGraph {
     }
 
     private void afterChange(SubscriptionEntry sub, boolean added) {
-        if (sub.isRemote()) {
+        if (sub.target() instanceof SubscriptionTarget.Remote remote) {
             remoteSubscriptions.add(added ? 1 : -1);
-        } else if (announcer != null && sub.isPropagated()) {
-            Interest told = new Interest(account, sub.pattern(), sub.queue(), sub.leafCluster());
+            remote.server().countInterest(added ? 1 : -1);
+        }
+        if (announcer != null && sub.isPropagated()) {
+            Interest told = new Interest(account, sub.pattern(), sub.queue(), sub.leafCluster(), sub.region());
             if (interest.change(told, added ? sub.units() : -sub.units())) {
                 announcer.interestChanged(told);
             }
@@ -269,6 +271,17 @@ public final class InterestGraph {
         List<Subscription> all = new ArrayList<>();
         tree.forEach(sub -> {
             if (!sub.isRemote()) {
+                all.add(sub);
+            }
+        });
+        return all;
+    }
+
+    /** The subscriptions that stand for another region. */
+    public List<SubscriptionEntry> subscriptionsOf(String region) {
+        List<SubscriptionEntry> all = new ArrayList<>();
+        tree.forEach(sub -> {
+            if (region.equals(sub.region())) {
                 all.add(sub);
             }
         });

@@ -1,14 +1,15 @@
 package io.penstock.broker.routing;
 
 import io.penstock.broker.ConnectionKind;
+import io.penstock.broker.tracing.Peer;
 import io.penstock.broker.transport.Lane;
 
-/** A connection to another server that announces interest and takes messages: a route, a leaf node or a gateway. */
+/** Another node of the cluster, or another region, that announces interest and takes messages. */
 public interface RemoteServer {
 
     ConnectionKind kind();
 
-    /** The server's name. A message goes to one connection of a name only. */
+    /** The name of the node or region. A message goes to one connection of a kind and name only. */
     String serverName();
 
     boolean isClosing();
@@ -22,7 +23,13 @@ public interface RemoteServer {
     /** Whether it continues the trace of a message. */
     boolean tracesMessages();
 
-    long connectionId();
+    /** How a trace names the connection. */
+    Peer peer();
+
+    long roundTripNanos();
+
+    /** A subscription that stands for it was added (1) or removed (-1); from any thread. */
+    default void countInterest(int change) {}
 
     /**
      * Adds a message to the lane's output for this server.

@@ -89,15 +89,35 @@ public final class Router {
         return reached > 0 ? reached : chooseElsewhere(message, plan, group);
     }
 
-    /** Members on other nodes come before those behind leaf links. Only a relay reaches anybody at once. */
+    /** Members on other nodes come first, then those behind leaf links, then other regions. Only a relay reaches anybody at once. */
     private int chooseElsewhere(Envelope message, DeliveryPlan plan, DeliveryPlan.Group group) {
-        boolean routed = !message.isRemote() && message.crossesRoutes();
+        boolean routed = !message.cameOverRoute() && message.crossesRoutes();
         int place = routed && group.elsewhere.length > 0 ? place(group) : leaves.draw(message, plan, group, routed);
+        if (place == LeafRouter.NOBODY && routed && !message.isRemote()) {
+            place = nearestRegion(message, plan, group);
+        }
         if (place != LeafRouter.NOBODY) {
             message.choices().add(place, group.name);
             return 0;
         }
-        return message.isRemote() ? relay.passOn(message, plan, group) : 0;
+        return message.cameOverRoute() ? relay.passOn(message, plan, group) : 0;
+    }
+
+    /** The place of the connected region with members whose round trip is the shortest. */
+    private static int nearestRegion(Envelope message, DeliveryPlan plan, DeliveryPlan.Group group) {
+        int nearest = LeafRouter.NOBODY;
+        long shortest = Long.MAX_VALUE;
+        for (LeafPlan.Member member : group.inRegions) {
+            RemoteServer region = plan.nodes[member.place()].server();
+            long roundTrip = region.roundTripNanos();
+            if (roundTrip < shortest
+                    && !region.isClosing()
+                    && (member.cluster() == null || LeafRouter.mayRoute(message, member.cluster()))) {
+                nearest = member.place();
+                shortest = roundTrip;
+            }
+        }
+        return nearest;
     }
 
     /** Draws a server in proportion to its members. */

@@ -1,6 +1,7 @@
 package io.penstock.broker.routing;
 
 import io.penstock.broker.Connection;
+import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.SubjectRewrite;
 import io.penstock.broker.Subscription;
 import io.penstock.broker.permission.DenyFilter;
@@ -149,9 +150,22 @@ public final class SubscriptionEntry implements Subscription {
         return target instanceof SubscriptionTarget.Remote;
     }
 
+    /** Whether it is the interest of another region that this node tells its cluster of. */
+    public boolean isPassedOn() {
+        return target instanceof SubscriptionTarget.Remote remote && remote.passedOn();
+    }
+
+    /** The name of the other region that it stands for, or null. */
+    String region() {
+        return target instanceof SubscriptionTarget.Remote remote
+                        && remote.server().kind() == ConnectionKind.GATEWAY
+                ? remote.server().serverName()
+                : null;
+    }
+
     /** Whether other nodes are told of it. */
     boolean isPropagated() {
-        return !isRemote()
+        return (!isRemote() || isPassedOn())
                 && !hasScope(SubscriptionTarget.Scope.NODE)
                 && !(target instanceof SubscriptionTarget.Leaf leaf
                         && leaf.link().isSpoke());

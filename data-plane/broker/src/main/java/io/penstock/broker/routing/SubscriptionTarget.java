@@ -30,8 +30,9 @@ public sealed interface SubscriptionTarget {
      * Another server that has subscribers.
      *
      * @param leafCluster the cluster behind one of its leaf links if the subscribers are there, else null
+     * @param passedOn whether it is a region that told this node, which tells the other nodes of its cluster
      */
-    record Remote(RemoteServer server, String leafCluster) implements SubscriptionTarget {}
+    record Remote(RemoteServer server, String leafCluster, boolean passedOn) implements SubscriptionTarget {}
 
     /** The server at the other end of a leaf link. */
     record Leaf(LeafEndpoint link) implements SubscriptionTarget {}

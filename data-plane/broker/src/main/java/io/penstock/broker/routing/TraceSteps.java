@@ -98,7 +98,7 @@ final class TraceSteps {
         return true;
     }
 
-    /** Sends a message to another node, whether it is traced or not. */
+    /** Sends a message to another node or region, whether it is traced or not. */
     static boolean toNode(Lane lane, Envelope message, RemoteServer node, int place) {
         if (message.trace() == null) {
             return node.deliver(lane, message, place);
@@ -107,8 +107,7 @@ final class TraceSteps {
         if (traces) {
             message.choices().addFirst(place, QueueNames.traceMark());
         }
-        Peer peer = new Peer(Peer.Kind.ROUTE, node.connectionId(), node.serverName());
-        return toServer(message, peer, null, traces, () -> node.deliver(lane, message, place));
+        return toServer(message, node.peer(), null, traces, () -> node.deliver(lane, message, place));
     }
 
     /** Sends a message over a leaf link, whether it is traced or not. */

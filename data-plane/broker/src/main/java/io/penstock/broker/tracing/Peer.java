@@ -9,6 +9,7 @@ public record Peer(Kind kind, long id, String name) {
     public enum Kind {
         CLIENT(0),
         ROUTE(1),
+        GATEWAY(2),
         LEAF(4);
 
         final int code;

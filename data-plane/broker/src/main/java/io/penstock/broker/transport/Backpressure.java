@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Keeps publishers from running away from receivers, without ever blocking a loop: a publisher that is too fast is not
- * read for a moment. One for each connection, which may be either side.
+ * read for a moment. One for each connection, which may be either side, and for each {@link AccountFlow}.
  *
  * <pre>
  *   waiting bytes of the receiver
@@ -29,6 +29,7 @@ public final class Backpressure {
 
     private final SocketConnection connection;
     private final ReadHolds holds;
+    private final Backlog backlog;
     private volatile long maxPending;
     private volatile long stallFrom;
     private volatile long softFrom;
@@ -45,7 +46,8 @@ public final class Backpressure {
 
     private ScheduledFuture<?> waitTimer;
 
-    Backpressure(SocketConnection connection, ReadHolds holds) {
+    Backpressure(SocketConnection connection, ReadHolds holds, Backlog backlog) {
+        this.backlog = backlog;
         this.connection = connection;
         this.holds = holds;
     }
@@ -62,14 +64,14 @@ public final class Backpressure {
     }
 
     boolean isOverflowing() {
-        return connection.outbound.pending() > maxPending;
+        return backlog.pending() > maxPending;
     }
 
     // As a receiver.
 
     /** Whether one more message may be added for this receiver. Called for every delivery, from any lane. */
     boolean admits(Lane from, SocketConnection publisher) {
-        long pending = connection.outbound.pending();
+        long pending = backlog.pending();
         return pending <= softFrom || press(from, publisher, pending);
     }
 
@@ -82,10 +84,10 @@ public final class Backpressure {
         if (publisher == null || publisher == connection || publisher.lane != from) {
             return true;
         }
-        boolean crowded = !dropsWhenLate && connection.outbound.share().isUnderPressure();
+        boolean crowded = !dropsWhenLate && backlog.share().isUnderPressure();
         if (late || crowded) {
             publisher.backpressure.stall(
-                    connection, pending, crowded || pending >= maxPending ? LONG_STALL_NANOS : STALL_NANOS);
+                    backlog, pending, crowded || pending >= maxPending ? LONG_STALL_NANOS : STALL_NANOS);
         } else if (!lagging) {
             publisher.backpressure.waitFor(this);
         }
@@ -93,7 +95,7 @@ public final class Backpressure {
     }
 
     private boolean hasCaughtUp() {
-        return connection.outbound.pending() <= softFrom / 2;
+        return backlog.pending() <= softFrom / 2;
     }
 
     /** Some of what waited was written; on the loop. */
@@ -136,18 +138,19 @@ public final class Backpressure {
         holds.remove(ReadHolds.RECEIVER);
     }
 
-    private void stall(SocketConnection receiver, long pending, long stepNanos) {
+    private void stall(Backlog receiver, long pending, long stepNanos) {
         if (stallTimer == null) {
             connection.stalled();
             holds.add(ReadHolds.STALLED);
-            waitStep(receiver, new Stall(pending), stepNanos);
+            waitStep(
+                    receiver, receiver instanceof AccountFlow ? Stall.patient(pending) : new Stall(pending), stepNanos);
         }
     }
 
-    private void waitStep(SocketConnection receiver, Stall stall, long stepNanos) {
+    private void waitStep(Backlog receiver, Stall stall, long stepNanos) {
         stallTimer = connection.lane.loop.schedule(
                 () -> {
-                    if (stall.continues(stepNanos, receiver.outbound.pending())) {
+                    if (stall.continues(stepNanos, receiver.pending())) {
                         waitStep(receiver, stall, stepNanos);
                     } else {
                         stallTimer = null;

@@ -83,11 +83,20 @@ public abstract sealed class Lane permits LoopLane, ThreadLane {
 
     /** The outbox for one more operation. */
     public final Outbox outbox(SocketConnection receiver) {
+        return touch(receiver.outbox(this));
+    }
+
+    /** The outbox for one more message of a flow. */
+    public final Outbox outbox(AccountFlow flow) {
+        return touch(flow.outbox(this));
+    }
+
+    private Outbox touch(Outbox outbox) {
         spend(1);
         if (batchRoom < 0) {
             flush();
         }
-        Outbox outbox = receiver.outbox(this);
+
         if (!outbox.touched) {
             outbox.touched = true;
             touched.add(outbox);

@@ -15,13 +15,10 @@ import java.util.concurrent.atomic.AtomicLong;
  * Bytes that wait for one socket: first here, where they can be dropped, and up to a watermark in the channel. Owned by
  * the connection's loop, but for the counts.
  */
-public final class OutboundQueue {
+public final class OutboundQueue extends Backlog {
 
     /** Bytes that one flush writes before other connections have their turn. */
     private static final int TURN_BYTES = 512 * 1024;
-
-    /** Memory that slices of read buffers may keep alive beyond twice the pending bytes. */
-    private static final long BORROWED_BYTES = 1024 * 1024;
 
     public final EgressMeter egress = new EgressMeter();
 
@@ -35,6 +32,10 @@ public final class OutboundQueue {
     /** Operations that go out before all that waits; null until there is one. */
     private ArrayDeque<byte[]> urgent;
 
+    /** What accounts have waiting in their own flows, behind {@link #waiting}; null until there is a flow. */
+    private FlowTurns flows;
+
+    private boolean flowsHeld;
     private ChannelHandlerContext context;
     private long waitingBytes;
     private long passedToChannel;
@@ -53,15 +54,12 @@ public final class OutboundQueue {
     /** Bytes here and in the channel; written by the loop. */
     private final AtomicLong queued = new AtomicLong();
 
-    /** Memory that all its transfers keep alive; all threads. */
-    private final AtomicLong weight = new AtomicLong();
-
     private volatile MemoryShare share;
 
     private final MemoryHolder holder = new MemoryHolder() {
         @Override
         public long held() {
-            return weight.get();
+            return weight();
         }
 
         @Override
@@ -85,17 +83,9 @@ public final class OutboundQueue {
         }
     }
 
+    @Override
     MemoryShare share() {
         return share;
-    }
-
-    void addWeight(long bytes) {
-        weight.addAndGet(bytes);
-    }
-
-    /** Whether it may take a slice of a read buffer, which keeps the whole buffer alive; from any thread. */
-    boolean mayBorrow() {
-        return weight.get() < 2 * pending() + BORROWED_BYTES;
     }
 
     /** Writes through this handler from now on. */
@@ -107,7 +97,7 @@ public final class OutboundQueue {
         return context != null;
     }
 
-    /** Bytes that wait for the socket, from any thread. */
+    @Override
     long pending() {
         return underWay.get() + queued.get();
     }
@@ -132,14 +122,7 @@ public final class OutboundQueue {
 
     /** Adds whole operations that are no message, ahead of what the lanes have not handed over yet. */
     public void add(byte[] bytes) {
-        add(wrap(bytes));
-    }
-
-    private Transfer wrap(byte[] bytes) {
-        Transfer transfer = new Transfer(connection);
-        transfer.add(Unpooled.wrappedBuffer(bytes));
-        transfer.charge(bytes.length);
-        return transfer;
+        add(Transfer.of(connection, this, bytes));
     }
 
     /** Sends a constant operation before all that the channel has not been given. One array waits only once. */
@@ -155,7 +138,7 @@ public final class OutboundQueue {
 
     private void takeUrgent() {
         while (!urgent.isEmpty()) {
-            Transfer transfer = wrap(urgent.pollLast());
+            Transfer transfer = Transfer.of(connection, this, urgent.pollLast());
             waiting.addFirst(transfer);
             waitingBytes += transfer.size();
         }
@@ -173,10 +156,39 @@ public final class OutboundQueue {
             transfer.release();
             return;
         }
-        waiting.add(transfer);
+        if (transfer.backlog instanceof AccountFlow flow) {
+            if (flows == null) {
+                flows = new FlowTurns();
+            }
+            flows.add(flow, transfer);
+        } else {
+            waiting.add(transfer);
+        }
         waitingBytes += transfer.size();
         queued.lazySet(queued.get() + transfer.size());
         scheduleFlush();
+    }
+
+    private boolean hasWaiting() {
+        return !waiting.isEmpty() || (flows != null && !flowsHeld && !flows.isEmpty());
+    }
+
+    private Transfer next() {
+        return waiting.isEmpty() ? flows.poll() : waiting.poll();
+    }
+
+    /** Keeps the output of flows back, or lets it go again. */
+    public void holdFlows(boolean held) {
+        flowsHeld = held;
+        scheduleFlush();
+    }
+
+    /** Drops the messages of one flow that the channel has not been given. */
+    void dropMessages(AccountFlow flow) {
+        if (flows != null && !closed) {
+            waitingBytes -= flows.dropMessages(flow);
+            measure();
+        }
     }
 
     private void scheduleFlush() {
@@ -204,16 +216,16 @@ public final class OutboundQueue {
         }
         long until = passedToChannel + TURN_BYTES;
         try {
-            while (!waiting.isEmpty() && channel.isWritable() && passedToChannel < until) {
-                while (!waiting.isEmpty() && channel.isWritable()) {
-                    write(waiting.poll());
+            while (hasWaiting() && channel.isWritable() && passedToChannel < until) {
+                while (hasWaiting() && channel.isWritable()) {
+                    write(next());
                 }
                 send();
             }
         } finally {
             flushing = false;
         }
-        if (!waiting.isEmpty() && channel.isWritable() && !unsent) {
+        if (hasWaiting() && channel.isWritable() && !unsent) {
             unsent = true;
             connection.lane.addBacklog(connection);
         }
@@ -298,8 +310,8 @@ public final class OutboundQueue {
     /** Passes everything to the channel whatever its watermark says: the last thing before a close. */
     void flushAll() {
         flushing = true;
-        while (!waiting.isEmpty()) {
-            write(waiting.poll());
+        while (hasWaiting()) {
+            write(next());
             egress.mark(context);
         }
         send();
@@ -308,9 +320,9 @@ public final class OutboundQueue {
 
     /** Drops what the channel has not been given. */
     void dropWaiting() {
-        Transfer transfer;
-        while ((transfer = waiting.poll()) != null) {
-            transfer.release();
+        flowsHeld = false;
+        while (hasWaiting()) {
+            next().release();
         }
         queued.lazySet(Math.max(0, queued.get() - waitingBytes));
         waitingBytes = 0;

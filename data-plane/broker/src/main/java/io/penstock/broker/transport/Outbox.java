@@ -25,6 +25,7 @@ public final class Outbox {
     private static final int TRANSFER_BYTES = 256 * 1024;
 
     private final SocketConnection connection;
+    private final Backlog backlog;
     private final Lane lane;
 
     boolean touched;
@@ -48,7 +49,8 @@ public final class Outbox {
     private long messageBytes;
     private List<String> replies;
 
-    Outbox(SocketConnection connection, Lane lane) {
+    Outbox(SocketConnection connection, Backlog backlog, Lane lane) {
+        this.backlog = backlog;
         this.connection = connection;
         this.lane = lane;
     }
@@ -78,7 +80,7 @@ public final class Outbox {
 
     private void addLong(Content content, Content.Form form, int size) {
         boolean whole = form == Content.Form.TAIL && size >= LENT_FROM;
-        if (whole && content.isInReadBuffer() && connection.outbound.mayBorrow()) {
+        if (whole && content.isInReadBuffer() && backlog.mayBorrow()) {
             addHead();
             content.lendTail(transfer);
         } else if (whole && size >= SHARED_FROM) {
@@ -153,7 +155,7 @@ public final class Outbox {
     private void nextBuffer(int atLeast) {
         closeBuffer();
         if (transfer == null) {
-            transfer = new Transfer(connection);
+            transfer = new Transfer(connection, backlog);
         }
         int size = Transfer.allocated(atLeast);
         transfer.charge(size);

@@ -61,7 +61,7 @@ public abstract class SocketConnection {
         this.outbound = new OutboundQueue(this);
         this.outboxes = new Outbox[lanes.count()];
         this.holds = new ReadHolds(channel);
-        this.backpressure = new Backpressure(this, holds);
+        this.backpressure = new Backpressure(this, holds, outbound);
         this.keepAlive = new KeepAlive(this, pingNanos, pingMax);
         this.inputMemory = new InputMemory(this, holds);
         bindMemory(memory);
@@ -123,7 +123,7 @@ public abstract class SocketConnection {
     public Outbox outbox(Lane from) {
         Outbox outbox = outboxes[from.index];
         if (outbox == null) {
-            outbox = new Outbox(this, from);
+            outbox = new Outbox(this, outbound, from);
             outboxes[from.index] = outbox;
         }
         return outbox;

@@ -11,20 +11,34 @@ final class Stall {
 
     private static final long LONGEST_NANOS = 40_000_000L;
 
+    /** How much longer a publisher waits for a gateway, whose limit costs messages and no slow client. */
+    private static final int PATIENCE = 50;
+
     private final long pendingBefore;
+    private final int factor;
     private long waitedNanos;
     private long limitNanos;
 
     /** @param pendingBefore bytes that waited for the receiver before the burst */
     Stall(long pendingBefore) {
+        this(pendingBefore, 1);
+    }
+
+    private Stall(long pendingBefore, int factor) {
         this.pendingBefore = pendingBefore;
+        this.factor = factor;
+    }
+
+    /** A stall of up to 2 s, which keeps a publisher at the pace of a slow link. */
+    static Stall patient(long pendingBefore) {
+        return new Stall(pendingBefore, PATIENCE);
     }
 
     /** Whether the publisher waits another step, after one of this length. */
     boolean continues(long stepNanos, long pending) {
         long added = pending - pendingBefore;
         if (waitedNanos == 0) {
-            limitNanos = Math.min(LONGEST_NANOS, added * NANOS_PER_BYTE);
+            limitNanos = factor * Math.min(LONGEST_NANOS, added * NANOS_PER_BYTE);
         }
         waitedNanos += stepNanos;
         return added > 0 && waitedNanos < limitNanos;

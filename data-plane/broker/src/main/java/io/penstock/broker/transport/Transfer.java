@@ -1,6 +1,7 @@
 package io.penstock.broker.transport;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.penstock.broker.memory.MemoryShare;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ public final class Transfer {
     private static final int POOLED_UP_TO = 1024 * 1024;
 
     final SocketConnection connection;
+    final Backlog backlog;
     private final MemoryShare share;
     private final List<ByteBuf> parts = new ArrayList<>(2);
     private List<SharedBuffer.Charge> shared;
@@ -37,9 +39,18 @@ public final class Transfer {
     /** Heap bytes that are not charged yet. */
     private long overhead = OBJECT_BYTES;
 
-    Transfer(SocketConnection connection) {
+    Transfer(SocketConnection connection, Backlog backlog) {
         this.connection = connection;
-        this.share = connection.outbound.share();
+        this.backlog = backlog;
+        this.share = backlog.share();
+    }
+
+    /** A transfer of operations that are no message. */
+    static Transfer of(SocketConnection connection, Backlog backlog, byte[] bytes) {
+        Transfer transfer = new Transfer(connection, backlog);
+        transfer.add(Unpooled.wrappedBuffer(bytes));
+        transfer.charge(bytes.length);
+        return transfer;
     }
 
     /** The memory behind a buffer of this capacity. */
@@ -58,7 +69,7 @@ public final class Transfer {
 
     private void addWeight(long bytes) {
         weight += bytes;
-        connection.outbound.addWeight(bytes);
+        backlog.addWeight(bytes);
     }
 
     /** Takes over a buffer whose memory is charged. */
@@ -91,6 +102,9 @@ public final class Transfer {
         }
         if (overhead > 0) {
             charge(0);
+        }
+        if (backlog instanceof AccountFlow flow) {
+            flow.count(size);
         }
     }
 
@@ -125,7 +139,10 @@ public final class Transfer {
         if (shared != null) {
             shared.forEach(SharedBuffer.Charge::release);
         }
-        connection.outbound.addWeight(-weight);
+        backlog.addWeight(-weight);
         share.release(cost);
+        if (backlog instanceof AccountFlow flow) {
+            flow.count(-size);
+        }
     }
 }

@@ -171,12 +171,7 @@ final class ClusterReader extends BlockReader {
 
     private void tls(TlsReader.Tls read) {
         draft.tls = read.options();
-        if (read.mapToUser()) {
-            draft.callerNames.add(CallerName.USER);
-        }
-        if (read.knownUrls()) {
-            draft.callerNames.add(CallerName.KNOWN_HOST);
-        }
+        draft.callerNames.addAll(read.callerNames());
     }
 
     private RoutePermissions permissions(ConfigValue value) throws ConfigException {

@@ -33,6 +33,9 @@ final class OptionsDraft {
     final ClusterReader.Draft cluster = new ClusterReader.Draft();
     final LeafReader.Draft leaves = new LeafReader.Draft();
 
+    /** Null without a gateway block. */
+    GatewayReader gateway;
+
     String host;
     int port;
     String clientAdvertise;
@@ -139,8 +142,13 @@ final class OptionsDraft {
                         httpBasePath),
                 pidFile,
                 portsFileDirectory,
-                clusterName,
+                effectiveClusterName(),
                 featureFlags);
+    }
+
+    /** A cluster without a name of its own has that of its gateway. */
+    String effectiveClusterName() {
+        return clusterName == null && gateway != null ? gateway.name() : clusterName;
     }
 
     private BrokerOptions broker(String listenHost) {
@@ -154,6 +162,10 @@ final class OptionsDraft {
                 .jetStream(jetStream)
                 .cluster(cluster.build(
                         listenHost, orDefault(pingInterval, Duration.ofMinutes(2)), orDefault(pingMax, 2)))
+                .gateway(
+                        gateway == null
+                                ? null
+                                : gateway.build(listenHost, orDefault(writeDeadline, Duration.ofSeconds(10))))
                 .leaves(leaves.build())
                 .tags(tags)
                 .metadata(metadata)

@@ -68,6 +68,7 @@ final class OptionsReader extends BlockReader {
             }
             case "allow_non_tls" -> options.allowNonTls = Values.flag(value);
             case "cluster" -> ClusterReader.read(value, options, problems);
+            case "gateway" -> options.gateway = GatewayReader.read(value, problems);
             case "leaf", "leafnodes" -> LeafReader.read(key, value, options.leaves, problems);
             case "default_js_domain" -> LeafReader.readDefaultDomains(key, value, options.leaves);
             case "websocket", "ws" -> WebSocketReader.read(value, options, problems);

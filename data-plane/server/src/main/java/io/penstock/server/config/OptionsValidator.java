@@ -26,6 +26,9 @@ final class OptionsValidator {
         validator.noAuthUser();
         validator.trust();
         validator.cluster();
+        if (options.gateway != null) {
+            options.gateway.check(options);
+        }
         validator.monitoring();
         MeteringReader.check(options, problems);
         LeafValidator.check(options, problems);
@@ -48,7 +51,7 @@ final class OptionsValidator {
             if (options.serverName == null || options.serverName.isEmpty()) {
                 problems.error("jetstream cluster requires `server_name` to be set");
             }
-            if (options.clusterName == null) {
+            if (options.effectiveClusterName() == null) {
                 problems.error("jetstream cluster requires `cluster.name` to be set");
             }
         }

@@ -1,5 +1,6 @@
 package io.penstock.server.config;
 
+import io.penstock.broker.route.CallerName;
 import io.penstock.broker.tls.CertifiedKey;
 import io.penstock.broker.tls.CipherSuites;
 import io.penstock.broker.tls.PemFiles;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
@@ -69,7 +71,19 @@ final class TlsReader extends BlockReader {
      * @param mapToUser {@code verify_and_map}: the client certificate names the user
      * @param knownUrls {@code verify_cert_and_check_known_urls}: it names the host of a route
      */
-    record Tls(TlsOptions options, boolean mapToUser, boolean knownUrls) {}
+    record Tls(TlsOptions options, boolean mapToUser, boolean knownUrls) {
+        /** The names by which another server may be let in. */
+        Set<CallerName> callerNames() {
+            Set<CallerName> names = EnumSet.noneOf(CallerName.class);
+            if (mapToUser) {
+                names.add(CallerName.USER);
+            }
+            if (knownUrls) {
+                names.add(CallerName.KNOWN_HOST);
+            }
+            return names;
+        }
+    }
 
     static Tls read(ConfigValue value, Problems problems) throws ConfigException {
         return new TlsReader(problems).block(value);

@@ -21,11 +21,6 @@ final class UnavailableReader {
 
     boolean key(String key, ConfigValue value) throws ConfigException {
         switch (key) {
-            case "gateway" -> {
-                if (!Values.block(key, value).entries().isEmpty()) {
-                    problems.unavailable(key, value, "gateways between clusters are");
-                }
-            }
             case "mqtt" -> {
                 if (!Values.block(key, value).entries().isEmpty()) {
                     problems.unavailable(key, value, "MQTT connections are");

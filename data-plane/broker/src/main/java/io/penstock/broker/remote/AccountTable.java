@@ -1,4 +1,4 @@
-package io.penstock.broker.cluster;
+package io.penstock.broker.remote;
 
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.account.LocalRegistry;
@@ -8,19 +8,19 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** Accounts by the bytes of their names, as messages of a route carry them; a look-up makes no garbage. One thread. */
-final class AccountTable {
+public final class AccountTable {
     private static final int SLOTS = 1024;
 
     private final LocalRegistry registry;
     private final byte[][] names = new byte[SLOTS][];
     private final LocalAccount[] accounts = new LocalAccount[SLOTS];
 
-    AccountTable(LocalRegistry registry) {
+    public AccountTable(LocalRegistry registry) {
         this.registry = registry;
     }
 
     /** Null when there is no such account. */
-    LocalAccount find(byte[] bytes, int offset, int length) {
+    public LocalAccount find(byte[] bytes, int offset, int length) {
         int hash = SubjectHash.of(bytes, offset, length);
         int slot = (hash ^ (hash >>> 16)) & (SLOTS - 1);
         byte[] name = names[slot];

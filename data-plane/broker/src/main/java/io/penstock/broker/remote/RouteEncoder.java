@@ -1,22 +1,24 @@
-package io.penstock.broker.cluster;
+package io.penstock.broker.remote;
 
+import io.penstock.broker.route.WireName;
 import io.penstock.broker.routing.Envelope;
+import io.penstock.broker.routing.Interest;
 import io.penstock.broker.routing.MessageHead;
 import io.penstock.broker.transport.Content;
 import io.penstock.broker.transport.Outbox;
 import java.nio.charset.StandardCharsets;
 
-/** Writes messages in the route protocol: {@code RMSG} and {@code HMSG}. */
-final class RouteEncoder {
+/** Writes messages and interest in the protocol of routes and gateways. */
+public final class RouteEncoder {
 
     private RouteEncoder() {}
 
     /**
      * @param withAccount false on a route that carries one account only
-     * @param tagged whether to name the cluster behind the leaf link that the message came by
+     * @param tagged whether to name the gateway or the leaf link that the message came by
      * @param place the other node's place in the message's delivery plan
      */
-    static void write(Outbox outbox, Envelope message, boolean withAccount, boolean tagged, int place) {
+    public static void write(Outbox outbox, Envelope message, boolean withAccount, boolean tagged, int place) {
         Content content = message.content();
         boolean asItCame = content.hasTail()
                 && message.shownSlice().isEmpty()
@@ -26,6 +28,26 @@ final class RouteEncoder {
         int at = tagged ? writeTaggedVerb(message, out, outbox.position()) : writeVerb(message, out, outbox.position());
         int p = writeSubject(message, withAccount, out, at);
         outbox.endMessage(asItCame ? p : writeArguments(message, place, out, p), content, form);
+    }
+
+    /** The line that tells a weight, without its line end. */
+    public static String interest(Interest interest, int weight, boolean withAccount) {
+        String tag = InterestTag.of(interest);
+        StringBuilder line = new StringBuilder(tag == null ? "RS" : "LS").append(weight == 0 ? "- " : "+ ");
+        if (tag != null) {
+            line.append(tag).append(' ');
+        }
+        if (withAccount) {
+            line.append(WireName.encode(interest.account())).append(' ');
+        }
+        line.append(interest.pattern());
+        if (interest.queue() != null) {
+            line.append(' ').append(interest.queue());
+            if (weight > 0) {
+                line.append(' ').append(weight);
+            }
+        }
+        return line.toString();
     }
 
     /** The head of a message without its line end, for the trace. */
@@ -43,14 +65,19 @@ final class RouteEncoder {
                 + message.replySlice().length()
                 + message.choices().length(place)
                 + message.leafCluster().length()
-                + "L =  + ".length()
+                + "L%G =  + ".length()
                 + MessageHead.OVERHEAD;
     }
 
     private static int writeTaggedVerb(Envelope message, byte[] out, int at) {
         int p = writeVerb(message, out, message.headersLength() > 0 ? at + 1 : at);
         out[at] = 'L';
-        return MessageHead.writeToken(message.leafCluster(), out, p);
+        if (message.isFromRegion()) {
+            p = MessageHead.copy(InterestTag.FROM_REGION, out, p);
+        }
+        p = message.leafCluster().copyTo(out, p);
+        out[p] = ' ';
+        return p + 1;
     }
 
     private static int writeVerb(Envelope message, byte[] out, int at) {

@@ -1,6 +1,7 @@
-package io.penstock.broker.cluster;
+package io.penstock.broker.remote;
 
 import io.penstock.broker.account.LocalAccount;
+import io.penstock.broker.account.LocalRegistry;
 import io.penstock.broker.route.RoutePermissions;
 import io.penstock.broker.route.RouteSnapshot.RouteInterest;
 import io.penstock.broker.routing.Interest;
@@ -12,14 +13,17 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
- * What the node at the other end of a route wants: subscriptions in the graphs of its accounts. On the route's loop, but
+ * What the node at the other end of a connection wants: subscriptions in the graphs of its accounts. On its loop, but
  * for the count.
  */
-final class RemoteInterest {
-    private final RouteConnection route;
-    private final SubscriptionTarget target;
+public final class RemoteInterest {
+    private final LocalRegistry registry;
+    private final Supplier<RoutePermissions> permissions;
+    private final Function<Interest, SubscriptionTarget.Remote> targets;
     private final Map<String, Map<Interest, SubscriptionEntry>> byAccount = new HashMap<>();
 
     /** What is not exported, with its weight: a reload may allow it, and the other node will not say it again. */
@@ -27,13 +31,18 @@ final class RemoteInterest {
 
     private final AtomicInteger count = new AtomicInteger();
 
-    RemoteInterest(RouteConnection route) {
-        this.route = route;
-        this.target = new SubscriptionTarget.Remote(route, null);
+    /** @param targets says where the messages for an interest go */
+    public RemoteInterest(
+            LocalRegistry registry,
+            Supplier<RoutePermissions> permissions,
+            Function<Interest, SubscriptionTarget.Remote> targets) {
+        this.registry = registry;
+        this.permissions = permissions;
+        this.targets = targets;
     }
 
     /** @param weight 0 for no longer */
-    void set(Interest interest, int weight) {
+    public void set(Interest interest, int weight) {
         if (weight == 0 || !Subjects.isValidPattern(interest.pattern())) {
             refused.remove(interest);
             remove(interest);
@@ -47,26 +56,31 @@ final class RemoteInterest {
     }
 
     private RoutePermissions permissions() {
-        return route.options().permissions();
+        return permissions.get();
     }
 
     private void put(Interest interest, int weight) {
         Map<Interest, SubscriptionEntry> subs = byAccount.computeIfAbsent(interest.account(), key -> new HashMap<>());
         SubscriptionEntry known = subs.get(interest);
-        if (known != null) {
+        // Interest that is passed on was counted with its weight, so it is replaced to change that.
+        if (known != null && !known.isPassedOn()) {
             known.setFilter(permissions().keptBack(interest.pattern()));
             known.reweigh(weight);
             return;
         }
-        LocalAccount account = route.context.registry().getOrCreate(interest.account());
-        count.incrementAndGet();
+        LocalAccount account = registry.getOrCreate(interest.account());
         subs.put(interest, subscribe(account, interest, weight));
+        if (known == null) {
+            count.incrementAndGet();
+        } else {
+            known.remove();
+        }
     }
 
     private SubscriptionEntry subscribe(LocalAccount account, Interest interest, int weight) {
-        SubscriptionTarget to =
-                interest.leafCluster() == null ? target : new SubscriptionTarget.Remote(route, interest.leafCluster());
-        SubscriptionEntry sub = new SubscriptionEntry(account, interest.pattern(), interest.queue(), to);
+
+        SubscriptionEntry sub =
+                new SubscriptionEntry(account, interest.pattern(), interest.queue(), targets.apply(interest));
         sub.setFilter(permissions().keptBack(interest.pattern()));
         sub.reweigh(weight);
         account.graph().add(sub);
@@ -87,14 +101,14 @@ final class RemoteInterest {
     }
 
     /** The permissions have changed. What is exported before and after is never out of its graph. */
-    void judgeAgain() {
+    public void judgeAgain() {
         Map<Interest, Integer> wanted = new HashMap<>(refused);
         byAccount.values().forEach(subs -> subs.forEach((interest, sub) -> wanted.put(interest, sub.weight())));
         wanted.forEach(this::set);
     }
 
     /** An account was made anew: it must know what is wanted of it. */
-    void accountCreated(LocalAccount account) {
+    public void accountCreated(LocalAccount account) {
         Map<Interest, SubscriptionEntry> subs = byAccount.get(account.name());
         if (subs != null) {
             subs.replaceAll(
@@ -102,18 +116,18 @@ final class RemoteInterest {
         }
     }
 
-    void clear() {
+    public void clear() {
         byAccount.values().forEach(subs -> subs.values().forEach(SubscriptionEntry::remove));
         byAccount.clear();
         refused.clear();
         count.set(0);
     }
 
-    int count() {
+    public int count() {
         return count.get();
     }
 
-    List<RouteInterest> list() {
+    public List<RouteInterest> list() {
         List<RouteInterest> all = new ArrayList<>();
         byAccount.forEach((account, subs) -> subs.forEach((interest, sub) ->
                 all.add(new RouteInterest(account, interest.pattern(), interest.queue(), sub.weight()))));

@@ -1,28 +1,35 @@
-package io.penstock.broker.cluster;
+package io.penstock.broker.remote;
 
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.codec.DecoderException;
 import io.penstock.broker.route.RouteParser;
 import io.penstock.broker.transport.InputHandler;
+import io.penstock.broker.transport.SocketConnection;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The end of a route's pipeline. */
-final class RouteInput extends InputHandler {
+/** The end of the pipeline of a route or a gateway connection. */
+public final class RouteInput extends InputHandler {
     private static final Logger LOG = LoggerFactory.getLogger(RouteInput.class);
 
-    private final RouteConnection route;
+    private final Supplier<String> label;
+    private final IntConsumer onBytes;
     private final RouteParser parser;
 
-    RouteInput(RouteConnection route) {
-        super(route);
-        this.route = route;
-        this.parser = route.session.parser();
+    /** @param onBytes hears how many bytes are about to be parsed */
+    public RouteInput(SocketConnection connection, RouteParser parser, Supplier<String> label, IntConsumer onBytes) {
+        super(connection);
+        this.parser = parser;
+        this.label = label;
+        this.onBytes = onBytes;
     }
 
     @Override
     protected int parse(byte[] bytes, int from, int to) {
+        onBytes.accept(to - from);
         return parser.parse(bytes, from, to);
     }
 
@@ -52,7 +59,7 @@ final class RouteInput extends InputHandler {
     }
 
     /** Passes the input that waits through a decoder that was put before this handler meanwhile. */
-    void decodeDeferred(ChannelHandlerContext decoder) {
+    public void decodeDeferred(ChannelHandlerContext decoder) {
         try {
             ((ChannelInboundHandlerAdapter) decoder.handler()).channelRead(decoder, takeDeferred());
         } catch (Exception e) {
@@ -62,9 +69,9 @@ final class RouteInput extends InputHandler {
 
     @Override
     protected void report(Throwable cause) {
-        LOG.debug("rid:{} - route failed: {}", route.id, cause.toString());
+        LOG.debug("{} - connection failed: {}", label.get(), cause.toString());
         if (cause instanceof DecoderException) {
-            LOG.warn("{} - rid:{} - {}", route.host(), route.id, cause.getMessage());
+            LOG.warn("{} - {}", label.get(), cause.getMessage());
         }
     }
 }

@@ -1,37 +1,36 @@
-package io.penstock.broker.cluster;
+package io.penstock.broker.remote;
 
 import io.penstock.broker.options.TraceOptions;
 import io.penstock.broker.route.RouteParser;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.trace.ProtocolTrace;
 import java.nio.charset.StandardCharsets;
+import java.util.function.Supplier;
 
 /**
- * Writes what crosses a route, a line for each operation, as {@link ProtocolTrace} does for clients. INFO is not traced,
+ * Writes what crosses a route or a gateway, a line for each operation, as {@link ProtocolTrace} does for clients. INFO is not traced,
  * nor is the interest there is when a route opens. There is one only while tracing is on.
  */
 public final class RouteTrace {
     private static final byte[] NONE = {};
     private static final int VERB = "RMSG ".length();
 
-    private final RouteConnection route;
     private final ProtocolTrace trace;
 
-    RouteTrace(TraceOptions options, RouteConnection route) {
-        this.route = route;
-        this.trace = new ProtocolTrace(options, route::label);
+    public RouteTrace(TraceOptions options, Supplier<String> label) {
+        this.trace = new ProtocolTrace(options, label);
     }
 
     /** The other side says something that has no arguments. */
-    void heard(String verb) {
+    public void heard(String verb) {
         trace.line(verb, NONE, 0, 0);
     }
 
-    void heardConnect(byte[] bytes, int offset, int length) {
+    public void heardConnect(byte[] bytes, int offset, int length) {
         trace.line("CONNECT", bytes, offset, length);
     }
 
-    void heardInterest(String account, String pattern, String queue, int weight) {
+    public void heardInterest(String account, String pattern, String queue, int weight) {
         StringBuilder line = new StringBuilder();
         if (account != null) {
             line.append(account).append(' ');
@@ -48,7 +47,7 @@ public final class RouteTrace {
     }
 
     /** A message came; its line lies in front of its content. */
-    void heard(RouteParser message, byte[] bytes) {
+    public void heard(RouteParser message, byte[] bytes) {
         int start = message.lineOffset();
         int end = message.contentOffset() - 2;
         String verb = new String(bytes, start, VERB - 1, StandardCharsets.US_ASCII);
@@ -57,19 +56,19 @@ public final class RouteTrace {
     }
 
     /** Bytes that are no message go to the other side. */
-    void sent(byte[] bytes) {
+    public void sent(byte[] bytes) {
         if (bytes[0] != 'C') {
             trace.sent(bytes);
         }
     }
 
     /** A line of interest goes to the other side. */
-    void told(String line) {
+    public void told(String line) {
         trace.told(line);
     }
 
     /** A message goes to the other side. Any lane. */
-    void routed(Envelope message, int place) {
-        trace.told(RouteEncoder.head(message, !route.isDedicated(), place), message);
+    public void routed(Envelope message, boolean withAccount, int place) {
+        trace.told(RouteEncoder.head(message, withAccount, place), message);
     }
 }

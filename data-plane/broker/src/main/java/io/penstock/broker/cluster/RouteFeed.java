@@ -1,0 +1,73 @@
+package io.penstock.broker.cluster;
+
+import io.penstock.broker.account.LocalAccount;
+import io.penstock.broker.remote.InterestFeed;
+import io.penstock.broker.remote.RouteEncoder;
+import io.penstock.broker.routing.Interest;
+import io.penstock.broker.routing.LocalInterest;
+import java.nio.charset.StandardCharsets;
+
+/** The interest that one route is told: that of this node, and that of the regions which have dialled it. */
+final class RouteFeed extends InterestFeed {
+    private final RouteConnection route;
+
+    /** Null while nothing is gathered. */
+    private StringBuilder lines;
+
+    /** Whether what comes is news. */
+    private boolean begun;
+
+    RouteFeed(RouteConnection route) {
+        super(route, route.context.registry());
+        this.route = route;
+    }
+
+    /** Tells all there is; on the loop, when the route has opened and is marked for changes. */
+    void begin() {
+        tellAll();
+        begun = true;
+    }
+
+    @Override
+    protected boolean carries(String account) {
+        return route.carries(account);
+    }
+
+    @Override
+    protected Interest view(Interest marked) {
+        if (marked.region() != null) {
+            return route.remote().gateways() == null ? null : marked;
+        }
+        return route.knowsLeaves() ? marked : marked.untagged();
+    }
+
+    @Override
+    protected int weight(LocalAccount account, Interest interest) {
+        if (!route.options().permissions().isImported(interest.pattern())) {
+            return 0;
+        }
+        LocalInterest local = account.graph().interest();
+        return route.knowsLeaves() ? local.weight(interest) : local.totalWeight(interest);
+    }
+
+    @Override
+    protected boolean send(Interest interest, int weight) {
+        String line = RouteEncoder.interest(interest, weight, !route.isDedicated());
+        if (begun && route.trace != null) {
+            route.trace.told(line);
+        }
+        if (lines == null) {
+            lines = new StringBuilder();
+        }
+        lines.append(line).append("\r\n");
+        return true;
+    }
+
+    @Override
+    protected void flush() {
+        if (lines != null) {
+            route.outbound.add(lines.toString().getBytes(StandardCharsets.ISO_8859_1));
+            lines = null;
+        }
+    }
+}

@@ -1,0 +1,166 @@
+package io.penstock.broker.transport;
+
+import io.penstock.broker.memory.MemoryHolder;
+import io.penstock.broker.memory.MemoryShare;
+import java.util.ArrayDeque;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongConsumer;
+
+/**
+ * The output of one account on a connection that many accounts share. It is charged to the account, slows only the
+ * account's publishers, and takes turns with the other flows. At its limit the account loses messages and the connection
+ * stays. Any thread, unless a method says otherwise.
+ */
+public final class AccountFlow extends Backlog {
+    private final SocketConnection connection;
+    private final MemoryShare share;
+    private final long maxPending;
+    private final LongConsumer onDropped;
+    private final Backpressure backpressure;
+
+    /** One for each lane; a slot is touched by its lane only. */
+    private final Outbox[] outboxes;
+
+    private final AtomicLong pending = new AtomicLong();
+
+    // These three belong to the connection's loop.
+
+    /** Operations that go before the messages and are never dropped. */
+    private final ArrayDeque<Transfer> ahead = new ArrayDeque<>(2);
+
+    private final ArrayDeque<Transfer> messages = new ArrayDeque<>(2);
+    private long aheadBytes;
+
+    /** The bytes that it may still send in this turn; negative after a large message. {@link FlowTurns} owns it. */
+    long credit;
+
+    /** Whether {@link FlowTurns} lists it. */
+    boolean listed;
+
+    private final MemoryHolder holder = new MemoryHolder() {
+        @Override
+        public long held() {
+            return weight();
+        }
+
+        @Override
+        public void evict(Runnable done) {
+            connection.lane.loop.execute(() -> {
+                connection.lane.takeInbox();
+                connection.outbound.dropMessages(AccountFlow.this);
+                done.run();
+            });
+        }
+    };
+
+    /**
+     * @param stalls whether publishers wait for a flow that is nearly full, rather than lose messages
+     * @param onDropped hears the number of messages that are not sent for want of room
+     */
+    public AccountFlow(
+            Lanes lanes,
+            SocketConnection connection,
+            MemoryShare share,
+            long maxPending,
+            boolean stalls,
+            LongConsumer onDropped) {
+        this.connection = connection;
+        this.share = share;
+        this.maxPending = maxPending;
+        this.onDropped = onDropped;
+        this.outboxes = new Outbox[lanes.count()];
+        this.backpressure = new Backpressure(connection, connection.holds(), this);
+        backpressure.apply(maxPending, !stalls);
+        share.add(holder);
+    }
+
+    /** As {@link SocketConnection#takesMore}. */
+    public boolean takesMore(Lane from, SocketConnection publisher) {
+        if (pending.get() <= maxPending && backpressure.admits(from, publisher)) {
+            return true;
+        }
+        onDropped.accept(1);
+        return false;
+    }
+
+    Outbox outbox(Lane from) {
+        Outbox outbox = outboxes[from.index];
+        if (outbox == null) {
+            outbox = new Outbox(connection, this, from);
+            outboxes[from.index] = outbox;
+        }
+        return outbox;
+    }
+
+    @Override
+    public long pending() {
+        return pending.get();
+    }
+
+    @Override
+    MemoryShare share() {
+        return share;
+    }
+
+    /** A transfer was completed, or released for a negative number. */
+    void count(int bytes) {
+        pending.addAndGet(bytes);
+        if (bytes < 0) {
+            backpressure.written();
+        }
+    }
+
+    /** Gives up its place in the account's budget; what it still holds is released with its transfers. */
+    public void close() {
+        share.remove(holder);
+        backpressure.releaseAll();
+    }
+
+    // On the connection's loop.
+
+    /** Sends whole operations before the messages that wait. */
+    public void sendAhead(byte[] bytes) {
+        Transfer transfer = Transfer.of(connection, this, bytes);
+        transfer.complete(0, 0, null);
+        connection.outbound.add(transfer);
+    }
+
+    /** Bytes of {@link #sendAhead} that the channel has not been given. */
+    public long aheadBytes() {
+        return aheadBytes;
+    }
+
+    void add(Transfer transfer) {
+        if (transfer.messages() == 0) {
+            ahead.add(transfer);
+            aheadBytes += transfer.size();
+        } else {
+            messages.add(transfer);
+        }
+    }
+
+    boolean isEmpty() {
+        return ahead.isEmpty() && messages.isEmpty();
+    }
+
+    Transfer poll() {
+        Transfer transfer = ahead.poll();
+        if (transfer == null) {
+            return messages.poll();
+        }
+        aheadBytes -= transfer.size();
+        return transfer;
+    }
+
+    /** Drops the messages that the channel has not been given, and returns their bytes. */
+    long dropMessages() {
+        long bytes = 0;
+        Transfer transfer;
+        while ((transfer = messages.poll()) != null) {
+            bytes += transfer.size();
+            onDropped.accept(transfer.messages());
+            transfer.release();
+        }
+        return bytes;
+    }
+}
