@@ -77,6 +77,9 @@ public interface Account {
     /** The traffic of these links, which {@link #traffic} leaves out. */
     TrafficStats leafTraffic();
 
+    /** What this node has sent to other regions and received from them, which {@link #traffic} leaves out. */
+    TrafficStats gatewayTraffic();
+
     /** Leaf node connections to other nodes. */
     int remoteLeafNodeCount();
 

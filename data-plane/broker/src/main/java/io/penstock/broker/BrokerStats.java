@@ -26,4 +26,10 @@ public record BrokerStats(
         int activeAccounts,
         RouteTotals routes,
         LeafNodes.Totals leaves,
-        RegionView.Totals gateways) {}
+        RegionView.Totals gateways) {
+
+    /** The traffic of clients and of all other servers. */
+    public TrafficStats allTraffic() {
+        return traffic.plus(routes.traffic()).plus(gateways.traffic()).plus(leaves.traffic());
+    }
+}

@@ -369,6 +369,16 @@ public final class LocalAccount implements RoutingAccount {
     }
 
     @Override
+    public TrafficStats gatewayTraffic() {
+        TrafficStats sum = TrafficStats.NONE;
+        for (AccountLane lane : graph.laneStates()) {
+            sum = sum.plus(new TrafficStats(
+                    lane.gatewayInMessages, lane.gatewayInBytes, lane.gatewayOutMessages, lane.gatewayOutBytes, 0));
+        }
+        return sum;
+    }
+
+    @Override
     public TrafficStats traffic() {
         TrafficStats sum = new TrafficStats(0, 0, 0, 0, slowConsumers.sum());
         for (AccountLane lane : graph.laneStates()) {

@@ -17,6 +17,7 @@ import io.penstock.broker.route.NodeTls;
 import io.penstock.broker.route.RouteParser;
 import io.penstock.broker.route.RoutePermissions;
 import io.penstock.broker.route.WireName;
+import io.penstock.broker.routing.AccountLane;
 import io.penstock.broker.routing.Interest;
 import io.penstock.broker.routing.SubscriptionTarget;
 import io.penstock.broker.transport.ErrorText;
@@ -184,6 +185,9 @@ final class Inbound extends GatewayConnection {
                     new String(bytes, message.accountOffset(), message.accountLength(), StandardCharsets.ISO_8859_1);
             account = context.registry().getOrCreate(WireName.decode(name));
         }
+        AccountLane counters = account.graph().lane(lane);
+        counters.gatewayInMessages++;
+        counters.gatewayInBytes += message.contentLength();
         reader.read(message, bytes, account.isRegionLocal() ? null : account);
     }
 

@@ -12,6 +12,7 @@ import io.penstock.broker.route.ForeignServer;
 import io.penstock.broker.route.NodeTls;
 import io.penstock.broker.route.RouteAddress;
 import io.penstock.broker.route.RouteParser;
+import io.penstock.broker.routing.AccountLane;
 import io.penstock.broker.routing.Envelope;
 import io.penstock.broker.transport.AccountFlow;
 import io.penstock.broker.transport.Lane;
@@ -187,6 +188,9 @@ final class Outbound extends GatewayConnection {
         Outbox outbox = from.outbox(flow);
         RouteEncoder.write(outbox, message, true, !message.leafCluster().isEmpty(), place);
         outbox.passFrom(watch.pieceBytes());
+        AccountLane counters = message.account().graph().lane(from);
+        counters.gatewayOutMessages++;
+        counters.gatewayOutBytes += message.content().length();
         RouteTrace tracing = trace;
         if (tracing != null) {
             tracing.routed(message, true, place);

@@ -18,6 +18,13 @@ public final class AccountLane {
     public long leafOutMessages;
     public long leafOutBytes;
 
+    /** The same of gateways. */
+    public long gatewayInMessages;
+
+    public long gatewayInBytes;
+    public long gatewayOutMessages;
+    public long gatewayOutBytes;
+
     long lookups;
     long misses;
     long fanoutMax;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.broker.Broker;
 import io.penstock.broker.BrokerStats;
 import io.penstock.broker.metering.TrafficStats;
+import io.penstock.broker.region.GatewaySnapshot;
 import io.penstock.broker.route.RouteSnapshot;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -42,8 +43,7 @@ final class ServerStats {
     ObjectNode statsz() {
         BrokerStats stats = broker.stats();
         TrafficStats traffic = stats.traffic();
-        TrafficStats all =
-                traffic.plus(stats.routes().traffic()).plus(stats.leaves().traffic());
+        TrafficStats all = stats.allTraffic();
         ObjectNode body = Json.object();
         Json.putTime(body, "start", stats.started());
         body.put("mem", residentBytes());
@@ -59,13 +59,17 @@ final class ServerStats {
         body.set("received_from_clients", Json.counters(traffic.inMessages(), traffic.inBytes()));
         long slow = stats.slowConsumersPending() + stats.slowConsumersDeadline();
         long slowRoutes = stats.routes().traffic().slowConsumers();
+        long slowGateways = stats.gateways().traffic().slowConsumers();
         long slowLeaves = stats.leaves().traffic().slowConsumers();
-        body.put("slow_consumers", slow + slowRoutes + slowLeaves);
-        if (slow + slowRoutes + slowLeaves > 0) {
-            body.set("slow_consumer_stats", perKind(slow, slowRoutes, slowLeaves));
+        body.put("slow_consumers", slow + slowRoutes + slowGateways + slowLeaves);
+        if (slow + slowRoutes + slowGateways + slowLeaves > 0) {
+            body.set("slow_consumer_stats", perKind(slow, slowRoutes, slowGateways, slowLeaves));
         }
         long staleRoutes = stats.routes().stale();
-        long stale = stats.staleConnections() + staleRoutes + stats.leaves().stale();
+        long stale = stats.staleConnections()
+                + staleRoutes
+                + stats.gateways().stale()
+                + stats.leaves().stale();
         if (stale > 0) {
             body.put("stale_connections", stale);
             body.set(
@@ -73,13 +77,15 @@ final class ServerStats {
                     perKind(
                             stats.staleConnections(),
                             staleRoutes,
+                            stats.gateways().stale(),
                             stats.leaves().stale()));
         }
         if (stats.stalledClients() > 0) {
             body.put("stalled_clients", stats.stalledClients());
         }
         putRoutes(body);
-        body.put("active_servers", stats.routes().nodes() + 1);
+        putGateways(body);
+        body.put("active_servers", stats.routes().nodes() + stats.gateways().servers() + 1);
         JsonNode figures = jetStream.get();
         if (figures != null) {
             body.set("jetstream", figures);
@@ -107,11 +113,31 @@ final class ServerStats {
         }
     }
 
-    private static ObjectNode perKind(long clients, long routes, long leaves) {
+    private void putGateways(ObjectNode body) {
+        List<GatewaySnapshot> links = broker.regions().connections(false);
+        for (GatewaySnapshot link : links) {
+            if (!link.outbound()) {
+                continue;
+            }
+            List<TrafficStats> inbound = links.stream()
+                    .filter(other -> !other.outbound() && other.region().equals(link.region()))
+                    .map(GatewaySnapshot::traffic)
+                    .toList();
+            TrafficStats traffic = inbound.stream().reduce(link.traffic(), TrafficStats::plus);
+            ObjectNode one = body.withArrayProperty("gateways").addObject();
+            one.put("gwid", link.id());
+            one.put("name", link.region());
+            one.set("sent", Json.counters(traffic.outMessages(), traffic.outBytes()));
+            one.set("received", Json.counters(traffic.inMessages(), traffic.inBytes()));
+            one.put("inbound_connections", inbound.size());
+        }
+    }
+
+    private static ObjectNode perKind(long clients, long routes, long gateways, long leaves) {
         return Json.object()
                 .put("clients", clients)
                 .put("routes", routes)
-                .put("gateways", 0)
+                .put("gateways", gateways)
                 .put("leafs", leaves);
     }
 

@@ -115,7 +115,7 @@ final class Leafz implements Page {
         return block;
     }
 
-    private static double tlsTimeout(TlsOptions tls) {
+    static double tlsTimeout(TlsOptions tls) {
         return Varz.seconds(tls == null ? TlsOptions.DEFAULT_TIMEOUT : tls.timeout());
     }
 }

@@ -18,13 +18,13 @@ public final class Pages {
 
     public Pages(Source source) {
         this.source = source;
-        EmptyPages empty = new EmptyPages(source);
+
         Page subscriptions = new Subsz(source);
         health = new Healthz(source);
         pages.put("varz", new Varz(source));
         pages.put("connz", new Connz(source));
         pages.put("routez", new Routez(source));
-        pages.put("gatewayz", empty::gateways);
+        pages.put("gatewayz", new Gatewayz(source));
         pages.put("leafz", new Leafz(source));
         pages.put("subsz", subscriptions);
         pages.put("subscriptionsz", subscriptions);

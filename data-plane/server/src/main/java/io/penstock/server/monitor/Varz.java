@@ -34,7 +34,7 @@ final class Varz implements Page {
         identity(page);
         listener(page, options);
         page.set("cluster", cluster(options));
-        page.putObject("gateway");
+        page.set("gateway", Gatewayz.settings(source.broker()));
         page.set(
                 "leaf",
                 Leafz.settings(
@@ -171,8 +171,7 @@ final class Varz implements Page {
         TrafficStats traffic = stats.traffic();
         page.put("connections", stats.connections());
         page.put("total_connections", stats.totalConnections());
-        TrafficStats all =
-                traffic.plus(stats.routes().traffic()).plus(stats.leaves().traffic());
+        TrafficStats all = stats.allTraffic();
         page.put("routes", stats.routes().routes());
         page.put("remotes", stats.routes().nodes());
         page.put("leafnodes", stats.leaves().links());
@@ -189,11 +188,13 @@ final class Varz implements Page {
                 stats.slowConsumersPending()
                         + stats.slowConsumersDeadline()
                         + stats.routes().traffic().slowConsumers()
+                        + stats.gateways().traffic().slowConsumers()
                         + stats.leaves().traffic().slowConsumers());
         page.put(
                 "stale_connections",
                 stats.staleConnections()
                         + stats.routes().stale()
+                        + stats.gateways().stale()
                         + stats.leaves().stale());
         page.put("stalled_clients", stats.stalledClients());
         page.put("subscriptions", stats.subscriptions());
@@ -224,11 +225,13 @@ final class Varz implements Page {
                 page.putObject("slow_consumer_stats"),
                 stats.slowConsumersPending() + stats.slowConsumersDeadline(),
                 stats.routes().traffic().slowConsumers(),
+                stats.gateways().traffic().slowConsumers(),
                 stats.leaves().traffic().slowConsumers());
         byKind(
                 page.putObject("stale_connection_stats"),
                 stats.staleConnections(),
                 stats.routes().stale(),
+                stats.gateways().stale(),
                 stats.leaves().stale());
         ObjectNode disk = page.putObject("disk_io_wait_stats");
         for (String name : new String[] {"waiters", "waits", "wait_time", "max_wait_time"}) {
@@ -236,10 +239,10 @@ final class Varz implements Page {
         }
     }
 
-    private static void byKind(ObjectNode node, long clients, long routes, long leaves) {
+    private static void byKind(ObjectNode node, long clients, long routes, long gateways, long leaves) {
         node.put("clients", clients);
         node.put("routes", routes);
-        node.put("gateways", 0);
+        node.put("gateways", gateways);
         node.put("leafs", leaves);
     }
 
