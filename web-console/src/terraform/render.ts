@@ -3,6 +3,7 @@ import { shell } from '../lib/shell';
 import { body, type References } from './attributes';
 import { ACCOUNT, API_TOKEN, CREDENTIAL, EXPORT, IMPORT, PROJECT, ROLE_ASSIGNMENT, SERVICE_ACCOUNT, SHARE, SIGNING_KEY_GROUP, USER, USER_REVOCATION } from './access';
 import { BILLING_PROFILE, BUDGET, SUBSCRIPTION } from './billing';
+import { EDGE_SITE } from './edge';
 import { block, Expression, quoted } from './hcl';
 import { CONSUMER, KV_BUCKET, KV_ENTRY, OBJECT_BUCKET, STREAM, STREAM_SHARE } from './streams';
 import type { Attribute } from './attributes';
@@ -59,6 +60,7 @@ const KINDS = {
     shape: (object) => (object.encoding === 'base64' ? { ...object, value: `base64:${object.value}` } : object),
   },
   object_bucket: { attributes: OBJECT_BUCKET, label: name, importId: (object) => path(object.account_id, object.name) },
+  edge_site: { attributes: EDGE_SITE, label: (object) => String(object.domain), importId: id },
   export: { attributes: EXPORT, label: name, importId: id },
   share: { attributes: SHARE, label: (object) => `share_${String(object.target_account_id ?? object.target_public_key).slice(-6)}`, importId: id, shape: (object) => oneTarget(object, 'target_account_id', 'target_public_key') },
   stream_share: {

@@ -1,0 +1,75 @@
+import type { AccessCheck, Connection, ConnectionEvent } from '../api/connections';
+import { parseDuration } from '../lib/duration';
+import type { Finding } from '../lib/stream-words';
+
+export const KINDS: Record<Connection['kind'], string> = { client: 'Client', websocket: 'WebSocket', leaf: 'Leaf node' };
+
+export const EVENT_TYPES: Record<ConnectionEvent['type'], Finding> = {
+  login: { state: 'fault', word: 'Login refused' },
+  permission: { state: 'fault', word: 'Not permitted' },
+  limit: { state: 'watch', word: 'Limit' },
+  slow_consumer: { state: 'watch', word: 'Slow consumer' },
+  disconnect: { state: 'stale', word: 'Disconnected' },
+};
+
+export const clientName = (client: { name: string | null }): string => client.name ?? 'unnamed';
+
+/** "go 1.47.0" */
+export const software = ({ kind, language, version }: Connection): string =>
+  [language ?? (kind === 'leaf' ? 'server' : null), version].filter(Boolean).join(' ') || '–';
+
+export function roundTrip(rtt: string | null | undefined): string {
+  const ms = parseDuration(rtt);
+  if (ms === null) return '–';
+  return `${ms < 10 ? Math.max(0.1, ms).toFixed(1) : Math.round(ms)} ms`;
+}
+
+/** The subject of a permissions violation as a question for the permission check; null for other reasons. */
+export function refusedSubject(reason: string): { action: string; subject: string; queue?: string } | null {
+  const found = /for (Publish|Subscription) to "((?:[^"\\]|\\.)*)"(?: using queue "((?:[^"\\]|\\.)*)")?/.exec(reason);
+  if (!found) return null;
+  const [, verb, subject = '', queue] = found;
+  const plain = (text: string) => text.replace(/\\(["\\])/g, '$1');
+  return {
+    action: verb === 'Publish' ? 'publish' : 'subscribe',
+    subject: plain(subject),
+    ...(queue ? { queue: plain(queue) } : {}),
+  };
+}
+
+function origin({ rule, signing_key_group_name: group }: AccessCheck): string {
+  switch (rule?.source) {
+    case 'default_permissions':
+      return 'the account’s default permissions';
+    case 'preset':
+      return `a preset of the group ${group}`;
+    case 'service':
+      return 'the service, which every user has';
+    default:
+      return `the group ${group}`;
+  }
+}
+
+/** Why the check came out as it did. */
+export function decision(check: AccessCheck): string {
+  const entry = check.rule?.subject ?? '';
+  const filled = check.rule && check.rule.template !== entry ? ` It is filled in from ${check.rule.template}.` : '';
+  switch (check.reason) {
+    case 'allow_rule':
+      return `It matches the allow rule ${entry} of ${origin(check)}.${filled}`;
+    case 'no_allow_list':
+      return 'The user has no allow list, and no deny rule covers it.';
+    case 'deny_rule':
+      return `It matches the deny rule ${entry} of ${origin(check)}. A deny rule wins over every allow rule.${filled}`;
+    case 'not_in_allow_list':
+      return 'The user may use only the subjects of its allow list, and no entry covers this one.';
+    case 'other_queue':
+      return `The allow rule ${entry} of ${origin(check)} admits only that queue group.${filled}`;
+    case 'reserved':
+      return 'The broker keeps this name for itself.';
+    case 'restricted':
+      return `The account is restricted: ${check.detail ?? ''}.`;
+    case 'login_refused':
+      return `The user cannot log in: ${check.detail ?? ''}.`;
+  }
+}

@@ -1,0 +1,46 @@
+import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
+import { account } from './parents';
+
+const KEYS = ['q', 'user', 'kind', 'subject', 'consumer', 'sort', 'type', 'connection', 'action', 'queue'] as const;
+
+export type ConnectionsSearch = { tab?: 'events' | 'check' } & Partial<Record<(typeof KEYS)[number], string>>;
+
+function connectionsSearch(search: Record<string, unknown>): ConnectionsSearch {
+  const found: ConnectionsSearch = search.tab === 'events' || search.tab === 'check' ? { tab: search.tab } : {};
+  for (const key of KEYS) {
+    const value = search[key];
+    // The router reads ?q=42 as a number.
+    if (['string', 'number', 'boolean'].includes(typeof value) && value !== '') found[key] = String(value);
+  }
+  return found;
+}
+
+const connections = createRoute({
+  getParentRoute: () => account,
+  path: '/connections',
+  staticData: { crumb: { text: 'Connections' } },
+  validateSearch: connectionsSearch,
+  component: lazyRouteComponent(() => import('../connections/ConnectionsPage'), 'ConnectionsPage'),
+});
+
+const edgeSites = createRoute({
+  getParentRoute: () => account,
+  path: '/edge-sites',
+  staticData: { crumb: { text: 'Edge sites' } },
+});
+
+const edgeSiteList = createRoute({
+  getParentRoute: () => edgeSites,
+  path: '/',
+  component: lazyRouteComponent(() => import('../edge-sites/EdgeSitesPage'), 'EdgeSitesPage'),
+});
+
+const edgeSite = createRoute({
+  getParentRoute: () => edgeSites,
+  path: '/$site',
+  staticData: { crumb: { text: 'Site' } },
+  component: lazyRouteComponent(() => import('../edge-sites/EdgeSitePage'), 'EdgeSitePage'),
+});
+
+/** The routes below an account. */
+export const linkRoutes = [connections, edgeSites.addChildren([edgeSiteList, edgeSite])] as const;

@@ -1,0 +1,125 @@
+import type { AccessCheck, Connection, ConnectionDetail, ConnectionEvent } from '../src/api/connections';
+import type { EdgeSite, EdgeSiteStatus } from '../src/api/edge-sites';
+import { type Answer, type Call, page } from './call';
+import { IDS, iso } from './ids';
+import type { TestingState } from './seed';
+
+export const SITE = 'edge_01J9ZQ4T7YJ3M5X8R2B6C0D1EF';
+export const CONNECTION = 'k3x7q2m4abcd-42';
+
+function client(state: TestingState): Connection {
+  const user = state.users[0];
+  return {
+    id: CONNECTION,
+    kind: 'client',
+    credential: {
+      user_id: user?.id ?? null,
+      user_name: user?.name ?? 'checkout-api',
+      issuance_id: state.issuances[0]?.id ?? null,
+      public_key: `U${'D5Q2TZCL7LQ'.repeat(5)}`,
+    },
+    name: 'checkout-7f9c',
+    language: 'go',
+    version: '1.47.0',
+    ip: '192.0.2.17',
+    port: 51_344,
+    tls_version: '1.3',
+    node: 'eu-a-1',
+    cluster: 'eu',
+    connected_at: iso(state.now() - 7_200_000),
+    last_active_at: iso(state.now()),
+    rtt: '1.2ms',
+    subscriptions: 1,
+    pending_bytes: 0,
+    in_messages: '48210',
+    in_bytes: 9_800_000,
+    out_messages: '48210',
+    out_bytes: 1_900_000,
+  };
+}
+
+function refusal(state: TestingState): ConnectionEvent {
+  const { kind, credential, name, ip, node, connected_at, last_active_at } = client(state);
+  const reason = 'Permissions Violation for Publish to "billing.refund"';
+  const times = { count: 12, first_at: connected_at, last_at: last_active_at };
+  return { id: 'k3x7q2m4abcd-1', type: 'permission', reason, kind, credential, name, ip, node, ...times };
+}
+
+function site(state: TestingState): EdgeSite {
+  return {
+    id: SITE,
+    account_id: IDS.account,
+    name: 'Depot Hamburg',
+    domain: 'depot-hamburg',
+    api_prefix: '$JS.depot-hamburg.API',
+    region: null,
+    user_id: state.users[0]?.id ?? '',
+    signing_key_group_id: IDS.group,
+    credential_expires_at: iso(state.now() + 300 * 86_400_000),
+    edge_streams: [{ name: 'SCANS', subjects: ['scans.>'] }],
+    leaf_urls: ['nats-leaf://127.0.0.1:7422'],
+    configuration: 'server_name: "edge-depot-hamburg"\njetstream {\n  domain: "depot-hamburg"\n}\n',
+    commands: ["nats --js-domain depot-hamburg stream add SCANS --subjects 'scans.>' --storage file --defaults"],
+    created_at: iso(state.now()),
+    updated_at: iso(state.now()),
+    etag: '"v1"',
+  };
+}
+
+function status(state: TestingState): EdgeSiteStatus {
+  const source = { name: 'SCANS', external: null, filter_subject: null, stall_reason: null, error: null };
+  return {
+    site_id: SITE,
+    state: 'connected',
+    links: [{ ...client(state), kind: 'leaf', version: '2.15.3', rtt: '38ms' }],
+    reported_domain: 'depot-hamburg',
+    reconnects: 2,
+    last_disconnected_at: iso(state.now() - 7_260_000),
+    last_disconnect_reason: 'Stale Connection',
+    last_refusal: null,
+    collections: [
+      {
+        stream: 'SCANS',
+        edge_stream: 'SCANS',
+        status: { ...source, state: 'catching_up', lag: '1204', lag_time: '4m', last_seq: '88120' },
+      },
+    ],
+    missing: [],
+  };
+}
+
+const ACCESS: AccessCheck = {
+  allowed: false,
+  reason: 'deny_rule',
+  rule: { subject: 'billing.>', template: 'billing.>', source: 'signing_key_group' },
+  detail: null,
+  mapped_to: null,
+  withheld: [],
+  replies_allowed: false,
+  signing_key_group_id: IDS.group,
+  signing_key_group_name: 'services',
+  credential: 'valid',
+  syncing: false,
+};
+
+/** Reads of connections and edge sites: one of each in an account that has connections. Null for other calls. */
+export function linkAnswer(state: TestingState, call: Call): Answer | null {
+  const [, kind, , part, name] = call.parts;
+  const rows = <Row>(row: Row) => (state.connections > 0 ? [row] : []);
+  const merged = (data: unknown[]): Answer => [
+    200,
+    { data, page: { next: null, prev: null, size: 50 }, total: data.length, missing: [] },
+  ];
+  if (call.method !== 'GET') return null;
+  if (kind === 'edge-sites') return [200, part === 'status' ? status(state) : site(state)];
+  if (kind === 'users' && part === 'access') return [200, ACCESS];
+  if (kind !== 'accounts') return null;
+  if (part === 'connections' && name) {
+    const subscriptions = [{ subject: 'orders.*.paid', queue: 'checkout', delivered: '48210' }];
+    return [200, { connection: client(state), subscriptions, consumers: [] } satisfies ConnectionDetail];
+  }
+  if (part === 'connections') return merged(rows(client(state)));
+  if (part === 'connection-events') return merged(rows(refusal(state)));
+  if (part === 'edge-sites') return page(rows(site(state)));
+  return part === 'edge-site-statuses' ? page(rows(status(state))) : null;
+}
