@@ -29,7 +29,7 @@ import java.util.Map;
 import java.util.function.BiFunction;
 
 /** Who is connected to an account, and who was disconnected or refused. */
-@Path("/v1/accounts/{account}")
+@Path("/v1")
 @Produces("application/json")
 @RunOnVirtualThread
 public class ConnectionResource {
@@ -54,14 +54,14 @@ public class ConnectionResource {
 
     @GET
     @Requires(Permission.CREDENTIALS_READ)
-    @Path("/connections")
+    @Path("/accounts/{account}/connections")
     public Merged<ConnectionViews.Connection> list(@PathParam("account") String account, @Context UriInfo uri) {
         return merged(account, uri, Operation.LIST, ConnectionQuery::connections, ConnectionViews::connection);
     }
 
     @GET
     @Requires(Permission.CREDENTIALS_READ)
-    @Path("/connection-events")
+    @Path("/accounts/{account}/connection-events")
     public Merged<ConnectionViews.Event> events(@PathParam("account") String account, @Context UriInfo uri) {
         return merged(account, uri, Operation.EVENTS, ConnectionQuery::events, ConnectionViews::event);
     }
@@ -93,7 +93,7 @@ public class ConnectionResource {
 
     @GET
     @Requires(Permission.CREDENTIALS_READ)
-    @Path("/connections/{connection}")
+    @Path("/accounts/{account}/connections/{connection}")
     public ConnectionViews.Detail get(@PathParam("account") String account, @PathParam("connection") String id) {
         access.require(account, Permission.CREDENTIALS_READ);
         Row row = one(account, id, Operation.GET);
@@ -102,7 +102,7 @@ public class ConnectionResource {
 
     @DELETE
     @Requires(Permission.CREDENTIALS_WRITE)
-    @Path("/connections/{connection}")
+    @Path("/accounts/{account}/connections/{connection}")
     public Response kick(
             @PathParam("account") String account,
             @PathParam("connection") String id,
