@@ -1395,6 +1395,166 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/accounts/{account}/overview": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Show what flows and what needs a look
+         * @description Each list has at most 8 rows. An account with more than 256 streams or 256 consumers is answered from its latest sample; see `sample`.
+         */
+        get: operations["getAccountOverview"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/stream-summaries": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List streams with their health
+         * @description An account with more than 256 streams or 256 consumers is answered from its latest sample; see `sample`.
+         */
+        get: operations["listStreamSummaries"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/stream-summaries/{stream}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Show a stream with its health
+         * @description The health includes that of its consumers.
+         */
+        get: operations["getStreamSummary"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/consumers": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List the consumers of all streams with their lag and health
+         * @description An account with more than 256 streams or 256 consumers is answered from its latest sample; see `sample`.
+         */
+        get: operations["listConsumerSummaries"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/metrics": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read the history of an account
+         * @description Metrics: `messages_in`, `messages_out`, `bytes_in`, `bytes_out`, `redeliveries`, `connections`, `storage_bytes`, `memory_bytes`, `lag_messages`, `lag_seconds`.
+         */
+        get: operations["getAccountMetrics"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/metrics/streams/{stream}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read the history of a stream
+         * @description Metrics: `messages_in`, `messages_out`, `redeliveries`, `storage_bytes`, `messages`, `consumers`, `lag_messages`, `lag_seconds`.
+         */
+        get: operations["getStreamMetrics"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/metrics/streams/{stream}/consumers/{consumer}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read the history of a durable consumer
+         * @description Metrics: `messages_out`, `acks`, `redeliveries`, `lag_messages`, `lag_seconds`, `ack_pending`, `waiting_pulls`.
+         */
+        get: operations["getConsumerMetrics"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/projects/{project}/openmetrics": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * Read the latest samples of a project as OpenMetrics
+         * @description Streams are included with `streams:read`, and consumers with `consumers:read`.
+         */
+        get: operations["scrapeProject"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/accounts/{account}/signing-key-groups": {
         parameters: {
             query?: never;
@@ -5327,6 +5487,15 @@ export interface components {
              */
             key_token?: number;
             priority_groups_state?: components["schemas"]["PriorityGroupState"][];
+            /**
+             * Format: uint64
+             * @description `num_pending` plus `num_ack_pending`. Only with `include_status=true`.
+             */
+            lag_messages?: string;
+            /** @description The age of the oldest message that is not acknowledged; null when unknown. Only with `include_status=true`. */
+            lag_seconds?: number | null;
+            /** @description Only with `include_status=true`. */
+            health?: components["schemas"]["Health"];
         } & {
             [key: string]: unknown;
         };
@@ -5881,6 +6050,232 @@ export interface components {
         EdgeSiteStatusPage: {
             data: components["schemas"]["EdgeSiteStatus"][];
             page: components["schemas"]["Page"];
+        };
+        /** @description The verdict that every list and page shows. */
+        Health: {
+            /**
+             * @description `fault`: it does not do its work. `watch`: it needs a look. `held`: paused or sealed.
+             * @enum {string}
+             */
+            state: "fault" | "watch" | "held" | "steady";
+            /** @description Null when steady. Consumers: a `stall_reason`, `behind` or `redelivering`. Streams: `no_quorum`, `no_spare_replica`, `full`, `nearly_full`, `origin_stalled`, `consumers` or `sealed`. New ones may be added. */
+            reason: string | null;
+            message: string;
+        };
+        SampleInfo: {
+            /** Format: date-time */
+            taken_at: string;
+            /** @description Whether the broker was read for this call. */
+            live: boolean;
+            /** @description False when a bound cut a list, or a part could not be read. */
+            complete: boolean;
+            /**
+             * Format: int64
+             * @description All that there are, listed or not, those of buckets included.
+             */
+            streams: number;
+            /**
+             * Format: int64
+             * @description All of the listed streams.
+             */
+            consumers: number;
+        };
+        StreamSummary: {
+            name: string;
+            /** @enum {string} */
+            kind: "stream" | "kv_bucket" | "object_bucket";
+            /** @description The first 16. */
+            subjects: string[];
+            /** Format: int64 */
+            subject_count: number;
+            mirror_of: string | null;
+            /** Format: int64 */
+            source_count: number;
+            /** @enum {string} */
+            retention: "limits" | "interest" | "workqueue";
+            /** Format: duration-go */
+            max_age: string;
+            /** Format: int64 */
+            max_bytes: number;
+            /** Format: int64 */
+            max_msgs: number;
+            /** Format: int64 */
+            num_replicas: number;
+            cluster: components["schemas"]["ClusterInfo"] | null;
+            /**
+             * Format: uint64
+             * @description Null without a leader, as are the other figures.
+             */
+            messages: string | null;
+            /** Format: int64 */
+            bytes: number | null;
+            /** Format: date-time */
+            last_time: string | null;
+            /** Format: int64 */
+            consumer_count: number | null;
+            /** Format: int64 */
+            paused_consumers: number;
+            /**
+             * Format: uint64
+             * @description The highest among its consumers.
+             */
+            lag_messages: string | null;
+            /** @description The highest among its consumers. */
+            lag_seconds: number | null;
+            /** @description Messages stored, per second; null while unknown. */
+            in_rate: number | null;
+            /** @description Deliveries, per second; null while unknown. */
+            out_rate: number | null;
+            /** @description Redeliveries, per second; null while unknown. */
+            redelivery_rate: number | null;
+            health: components["schemas"]["Health"];
+            /** @description What is wrong with the stream itself, worst first. */
+            problems: components["schemas"]["Health"][];
+        };
+        ConsumerSummary: {
+            stream_name: string;
+            name: string;
+            durable: boolean;
+            /** @enum {string} */
+            type: "pull" | "push";
+            ack_policy: string;
+            /** @description The first 16. */
+            filter_subjects: string[];
+            /** Format: uint64 */
+            num_pending: string;
+            /** Format: int64 */
+            num_ack_pending: number;
+            /** Format: int64 */
+            max_ack_pending: number;
+            /** Format: int64 */
+            num_redelivered: number;
+            /** Format: int64 */
+            num_waiting: number;
+            /** Format: date-time */
+            last_delivered_at: string | null;
+            /**
+             * Format: uint64
+             * @description `num_pending` plus `num_ack_pending`.
+             */
+            lag_messages: string;
+            /** @description The age of the oldest message that is not acknowledged; null when unknown. */
+            lag_seconds: number | null;
+            /** @description Deliveries, per second; null while unknown. */
+            out_rate: number | null;
+            /** @description Acknowledgements, per second; null while unknown. */
+            ack_rate: number | null;
+            /** @description Redeliveries, per second; null while unknown. */
+            redelivery_rate: number | null;
+            health: components["schemas"]["Health"];
+        };
+        /** @description Rows of each view, whatever the filters. */
+        StreamCounts: {
+            /** Format: int64 */
+            streams: number;
+            /** Format: int64 */
+            needs_look: number;
+            /** Format: int64 */
+            workqueue: number;
+            /** Format: int64 */
+            no_consumer: number;
+            /** Format: int64 */
+            buckets: number;
+        };
+        /** @description Streams without a leader add nothing. */
+        StreamTotals: {
+            /** Format: uint64 */
+            messages: string;
+            /** Format: int64 */
+            bytes: number;
+            /** @description Messages stored, per second; null while unknown. */
+            in_rate: number | null;
+            /** Format: int64 */
+            without_leader: number;
+        };
+        /** @description Before `filter[health]` and `filter[text]`. */
+        ConsumerCounts: {
+            /** Format: int64 */
+            consumers: number;
+            /** Format: int64 */
+            needs_look: number;
+            /** Format: int64 */
+            held: number;
+        };
+        StreamSummaryPage: {
+            data: components["schemas"]["StreamSummary"][];
+            page: components["schemas"]["Page"];
+            /**
+             * Format: int64
+             * @description Rows that match.
+             */
+            total: number;
+            counts: components["schemas"]["StreamCounts"];
+            totals: components["schemas"]["StreamTotals"];
+            sample: components["schemas"]["SampleInfo"];
+        };
+        ConsumerSummaryPage: {
+            data: components["schemas"]["ConsumerSummary"][];
+            page: components["schemas"]["Page"];
+            /**
+             * Format: int64
+             * @description Rows that match.
+             */
+            total: number;
+            counts: components["schemas"]["ConsumerCounts"];
+            sample: components["schemas"]["SampleInfo"];
+        };
+        AccountOverview: {
+            sample: components["schemas"]["SampleInfo"];
+            totals: components["schemas"]["StreamTotals"];
+            busiest_streams: components["schemas"]["StreamSummary"][];
+            streams_furthest_behind: components["schemas"]["StreamSummary"][];
+            /** Format: int64 */
+            streams_with_consumers: number;
+            streams_with_problems: components["schemas"]["StreamSummary"][];
+            /** Format: int64 */
+            streams_with_problems_count: number;
+            /** @description Null without `consumers:read`. */
+            consumers_needing_look: components["schemas"]["ConsumerSummary"][] | null;
+            /** Format: int64 */
+            consumers_needing_look_count: number | null;
+        };
+        /** @description One value for each step; null is a gap. Rates are per second. */
+        MetricLine: {
+            mean: (number | null)[];
+            /** @description The highest sample. */
+            peak: (number | null)[];
+        };
+        SeriesBound: {
+            /** Format: int64 */
+            used: number;
+            /** Format: int64 */
+            limit: number;
+            /** @description Further ones get no history until a place is free. */
+            reached: boolean;
+        };
+        MetricHistory: {
+            /**
+             * Format: date-time
+             * @description The start of the first step.
+             */
+            from: string;
+            /**
+             * Format: date-time
+             * @description The end of the last step.
+             */
+            to: string;
+            /**
+             * Format: int64
+             * @description 60 within the last 6 hours, 600 within 3 days, else 3600.
+             */
+            step_seconds: number;
+            /** @description Whether it has a series. */
+            recorded: boolean;
+            metrics: {
+                [key: string]: components["schemas"]["MetricLine"];
+            };
+            stream_series: components["schemas"]["SeriesBound"];
+            consumer_series: components["schemas"]["SeriesBound"];
         };
         /** @description What users of the group may do. Subject lists left empty allow everything in the account; `$SYS` requests are refused but for the information of the client itself and the connections of its account. */
         ScopeTemplate: {
@@ -8278,6 +8673,12 @@ export interface components {
         StreamShare: string;
         Connection: string;
         EdgeSite: string;
+        /** @description How far back from `to`: at most `30d`; `1h` without it and without `from`. */
+        MetricsRange: string;
+        /** @description In the place of `range`. */
+        MetricsFrom: string;
+        /** @description Now without it. */
+        MetricsTo: string;
         /** @description Only messages whose subject, headers or payload contain this, in any case. */
         SearchText: string;
         /** @description Only messages for which this CEL expression is true. Variables: `json`, `text`, `subject`, `headers`, `seq`, `size`, `time`. A mistake is 400 with `params.line` and `params.column`. */
@@ -11549,6 +11950,243 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["EdgeSite"] | components["schemas"]["DryRun"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getAccountOverview: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AccountOverview"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listStreamSummaries: {
+        parameters: {
+            query?: {
+                /** @description `streams` leaves out the streams of buckets. */
+                "filter[view]"?: "streams" | "needs_look" | "workqueue" | "no_consumer" | "buckets" | "all";
+                /** @description Part of the name or of a subject, in any case. */
+                "filter[text]"?: string;
+                /** @description `health` puts trouble first. A leading `-` sorts in descending order. */
+                sort?: "health" | "-health" | "name" | "-name" | "messages" | "-messages" | "bytes" | "-bytes" | "in_rate" | "-in_rate" | "consumer_count" | "-consumer_count" | "lag_messages" | "-lag_messages" | "lag_seconds" | "-lag_seconds" | "last_time" | "-last_time";
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StreamSummaryPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getStreamSummary: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StreamSummary"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listConsumerSummaries: {
+        parameters: {
+            query?: {
+                /** @description Only those of this stream. */
+                "filter[stream]"?: string;
+                /** @description `needs_look` is `fault` or `watch`. */
+                "filter[health]"?: "needs_look" | "fault" | "watch" | "held" | "steady";
+                /** @description Part of the name, the stream or a filter subject, in any case. */
+                "filter[text]"?: string;
+                /** @description `health` puts trouble first, then those furthest behind. A leading `-` sorts in descending order. */
+                sort?: "health" | "-health" | "name" | "-name" | "stream_name" | "-stream_name" | "lag_messages" | "-lag_messages" | "lag_seconds" | "-lag_seconds" | "num_ack_pending" | "-num_ack_pending" | "num_redelivered" | "-num_redelivered" | "out_rate" | "-out_rate" | "last_delivered_at" | "-last_delivered_at";
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ConsumerSummaryPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getAccountMetrics: {
+        parameters: {
+            query?: {
+                /** @description How far back from `to`: at most `30d`; `1h` without it and without `from`. */
+                range?: components["parameters"]["MetricsRange"];
+                /** @description In the place of `range`. */
+                from?: components["parameters"]["MetricsFrom"];
+                /** @description Now without it. */
+                to?: components["parameters"]["MetricsTo"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MetricHistory"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getStreamMetrics: {
+        parameters: {
+            query?: {
+                /** @description How far back from `to`: at most `30d`; `1h` without it and without `from`. */
+                range?: components["parameters"]["MetricsRange"];
+                /** @description In the place of `range`. */
+                from?: components["parameters"]["MetricsFrom"];
+                /** @description Now without it. */
+                to?: components["parameters"]["MetricsTo"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MetricHistory"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getConsumerMetrics: {
+        parameters: {
+            query?: {
+                /** @description How far back from `to`: at most `30d`; `1h` without it and without `from`. */
+                range?: components["parameters"]["MetricsRange"];
+                /** @description In the place of `range`. */
+                from?: components["parameters"]["MetricsFrom"];
+                /** @description Now without it. */
+                to?: components["parameters"]["MetricsTo"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                stream: components["parameters"]["StreamN"];
+                consumer: components["parameters"]["ConsumerN"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["MetricHistory"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    scrapeProject: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                project: components["parameters"]["Project"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/openmetrics-text": string;
                 };
             };
             default: components["responses"]["Problem"];

@@ -48,6 +48,9 @@ public class ConsumerResource {
     Statuses statuses;
 
     @Inject
+    Diagnoses diagnoses;
+
+    @Inject
     StreamAccess access;
 
     @Inject
@@ -86,14 +89,13 @@ public class ConsumerResource {
             @QueryParam("include_status") boolean includeStatus,
             @Context UriInfo uri) {
         access.require(account, stream, Permission.CONSUMERS_READ);
+        List<JsonNode> infos = jetStream.consumers(account, stream);
         Paging.Page<ObjectNode> page = Listing.page(
                 paging,
                 uri,
-                jetStream.consumers(account, stream).stream()
-                        .map(info -> Views.consumer(account, info))
-                        .toList());
+                infos.stream().map(info -> Views.consumer(account, info)).toList());
         if (includeStatus) {
-            addStatus(account, stream, page.data());
+            diagnoses.addTo(account, page.data(), infos);
         }
         return page;
     }
@@ -128,10 +130,10 @@ public class ConsumerResource {
             @PathParam("stream") String stream,
             @PathParam("consumer") String consumer,
             @QueryParam("include_status") boolean includeStatus) {
-        ObjectNode shown =
-                Views.consumer(account, consumers.find(account, stream, consumer, Permission.CONSUMERS_READ));
+        JsonNode info = consumers.find(account, stream, consumer, Permission.CONSUMERS_READ);
+        ObjectNode shown = Views.consumer(account, info);
         if (includeStatus) {
-            addStatus(account, stream, List.of(shown));
+            diagnoses.addTo(account, List.of(shown), List.of(info));
         }
         return answer(shown);
     }
@@ -272,11 +274,6 @@ public class ConsumerResource {
             ObjectNode after = consumers.act(account, stream, consumer, action);
             return new Idempotency.Answer(200, after, after, after.path("etag").asText(), null);
         });
-    }
-
-    private void addStatus(String account, String stream, List<ObjectNode> rows) {
-        Statuses.addTo(
-                rows, row -> statuses.consumer(account, stream, row.path("name").asText()));
     }
 
     private static Response answer(ObjectNode consumer) {

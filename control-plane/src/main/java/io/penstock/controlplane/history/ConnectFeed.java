@@ -23,6 +23,7 @@ class ConnectFeed {
     private final SampleQueue queue;
     private final Ids ids;
     private final Clock clock;
+    private final Duration interval;
     private volatile Instant since;
 
     ConnectFeed(AccountService accountService, SampleQueue queue, Ids ids, HistoryConfig config, Clock clock) {
@@ -30,6 +31,7 @@ class ConnectFeed {
         this.queue = queue;
         this.ids = ids;
         this.clock = clock;
+        this.interval = config.interval();
         this.since = clock.instant().minus(config.idleInterval());
     }
 
@@ -41,7 +43,7 @@ class ConnectFeed {
             List<String> accounts = accountService.connectedAccounts(
                     new AccountService.Reason("system:history", "connected_accounts.read", ids.next("req")), since);
             if (!accounts.isEmpty()) {
-                queue.connected(accounts, since);
+                queue.connected(accounts, since, asked.plus(interval));
             }
             since = asked.minus(OVERLAP);
         } catch (RuntimeException failed) {

@@ -14,16 +14,17 @@ record Pace(Duration interval, Duration idleInterval) {
     /** How late a sample may be, beyond twice its wait, before the time since the last one is a gap. */
     private static final Duration LATE = Duration.ofSeconds(30);
 
+    private static final Duration SHORTEST = Duration.ofSeconds(4);
     private static final int MOST_DOUBLINGS = 4;
 
-    /** The least wait, which also holds when the account is woken. */
+    /** The least wait. Lists of a large account show its latest sample, so it may be sampled sooner while somebody looks. */
     Duration shortest(boolean large, Duration took) {
-        return large ? longer(interval, took.multipliedBy(LARGE_FACTOR)) : interval;
+        return large ? longer(SHORTEST, took.multipliedBy(LARGE_FACTOR)) : interval;
     }
 
     Duration planned(Duration shortest, Duration idleFor) {
         Duration idle = idleFor.dividedBy(IDLE_DIVISOR);
-        return longer(shortest, idle.compareTo(idleInterval) > 0 ? idleInterval : idle);
+        return longer(longer(shortest, interval), idle.compareTo(idleInterval) > 0 ? idleInterval : idle);
     }
 
     /** Until when the next sample continues the history without a gap. */

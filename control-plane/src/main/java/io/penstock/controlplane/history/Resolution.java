@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
 
-/** The lengths of buckets, finest first, and how long each is kept. A series has at most 1,518 rows in all. */
+/** The lengths of buckets, finest first, and how long each is kept. A series has about 1,500 rows in all. */
 public enum Resolution {
     MINUTE(60, 6),
     TEN_MINUTES(600, 72),

@@ -90,21 +90,28 @@ class SampleQueue {
                 == 1;
     }
 
-    /** In the caller's transaction. It never waits for the sampler, which may hold the row. */
-    void wake(String accountId) {
-        database.createNativeQuery("update sample_task set woken = true where account_id in (select account_id"
-                        + " from sample_task where account_id = ?1 and not woken for update skip locked)")
+    /**
+     * Brings an account forward if it is due later than {@code dueAfter}. Runs in the caller's transaction, and never waits for the
+     * sampler, which may hold the row.
+     */
+    void wake(String accountId, Instant dueAfter) {
+        database.createNativeQuery(
+                        "update sample_task set woken = true where account_id in (select account_id"
+                                + " from sample_task where account_id = ?1 and not woken and due_at > ?2 for update skip locked)")
                 .setParameter(1, accountId)
+                .setParameter(2, dueAfter)
                 .executeUpdate();
     }
 
-    /** Wakes accounts to which a client connected after {@code since}. */
-    void connected(List<String> accountIds, Instant since) {
-        tenancy.worker(() -> database.createNativeQuery("update sample_task set woken = true, quiet_until = ?2"
+    /** Notes that a client connected to these accounts after {@code since}, and wakes those due later than {@code dueAfter}. */
+    void connected(List<String> accountIds, Instant since, Instant dueAfter) {
+        tenancy.worker(() -> database.createNativeQuery("update sample_task set quiet_until = ?2,"
+                        + " woken = woken or due_at > ?3 or (not large and leased_until > 'epoch')"
                         + " where account_id in (select account_id from sample_task where account_id = any (?1)"
                         + " and quiet_until is null for update skip locked)")
                 .setParameter(1, accountIds.toArray(String[]::new))
                 .setParameter(2, since)
+                .setParameter(3, dueAfter)
                 .executeUpdate());
     }
 }

@@ -6,6 +6,9 @@ import io.penstock.controlplane.sample.SampleReader;
 import io.penstock.controlplane.sample.Snapshot;
 import io.penstock.controlplane.tenancy.Tenancy;
 import jakarta.enterprise.context.ApplicationScoped;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 
 /** An account's samples for other features. The caller checks rights; no transaction may be open. */
@@ -15,12 +18,22 @@ public class Samples {
     private final SampleReader reader;
     private final SampleStore store;
     private final SampleQueue queue;
+    private final Duration interval;
+    private final Clock clock;
 
-    Samples(Tenancy tenancy, SampleReader reader, SampleStore store, SampleQueue queue) {
+    Samples(
+            Tenancy tenancy,
+            SampleReader reader,
+            SampleStore store,
+            SampleQueue queue,
+            HistoryConfig config,
+            Clock clock) {
         this.tenancy = tenancy;
         this.reader = reader;
         this.store = store;
         this.queue = queue;
+        this.interval = config.interval();
+        this.clock = clock;
     }
 
     /** Reads the broker now, and stores nothing. */
@@ -35,8 +48,17 @@ public class Samples {
 
     /** Has an idle account sampled as soon as one in use would be. */
     public void wake(String orgId, String accountId) {
+        wake(orgId, accountId, clock.instant().plus(interval));
+    }
+
+    /** As {@link #wake}; a large account is also sampled as often as its size allows. */
+    public void hurry(String orgId, String accountId) {
+        wake(orgId, accountId, Instant.EPOCH);
+    }
+
+    private void wake(String orgId, String accountId, Instant dueAfter) {
         tenancy.runAs(orgId, scope -> {
-            queue.wake(accountId);
+            queue.wake(accountId, dueAfter);
             return null;
         });
     }

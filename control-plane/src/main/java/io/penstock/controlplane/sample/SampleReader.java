@@ -3,6 +3,7 @@ package io.penstock.controlplane.sample;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import io.penstock.controlplane.broker.JetStream;
+import io.penstock.controlplane.connection.AccountTraffic;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.stream.StreamRecords;
 import io.penstock.controlplane.tenancy.Tenancy;
@@ -24,12 +25,14 @@ public class SampleReader {
     private static final Map<String, String> STALE = Map.of("Penstock-Consistency", "stale");
 
     private final JetStream jetStream;
+    private final AccountTraffic traffic;
     private final Tenancy tenancy;
     private final StreamRecords records;
     private final Clock clock;
 
-    SampleReader(JetStream jetStream, Tenancy tenancy, StreamRecords records, Clock clock) {
+    SampleReader(JetStream jetStream, AccountTraffic traffic, Tenancy tenancy, StreamRecords records, Clock clock) {
         this.jetStream = jetStream;
+        this.traffic = traffic;
         this.tenancy = tenancy;
         this.records = records;
         this.clock = clock;
@@ -38,7 +41,7 @@ public class SampleReader {
     /** Streams, consumers, usage and traffic. It fails only when neither the streams nor the traffic can be read. */
     public Sample everything(String orgId, String accountId, SampleBounds bounds) {
         Instant time = clock.instant();
-        Optional<Traffic> counted = Optional.empty();
+        Optional<Traffic> counted = traffic(accountId);
         Reading reading = reading(accountId, bounds);
         Reading.Rows listed;
         try {
@@ -115,5 +118,20 @@ public class SampleReader {
                         accountId, "$JS.API." + api, STALE, body.toString().getBytes(StandardCharsets.UTF_8))
                 : jetStream.call(accountId, api, body);
         return new Reading(calls, bounds, clock);
+    }
+
+    private Optional<Traffic> traffic(String accountId) {
+        try {
+            return Optional.of(new Traffic(traffic.read(accountId).nodes().stream()
+                    .map(node -> new Traffic.Node(
+                            node.serverId(),
+                            node.since(),
+                            node.connections(),
+                            node.leafLinks(),
+                            new Traffic.Counts(node.inMessages(), node.inBytes(), node.outMessages(), node.outBytes())))
+                    .toList()));
+        } catch (ProblemException unanswered) {
+            return Optional.empty();
+        }
     }
 }

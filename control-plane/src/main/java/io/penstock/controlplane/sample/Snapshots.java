@@ -144,6 +144,9 @@ public final class Snapshots {
                         ? null
                         : BrokerTimes.of(state.path("last_ts")).orElse(null),
                 known ? stream.consumerCount() : null,
+                consumers.stream()
+                        .filter(one -> one.health().state() == Health.State.HELD)
+                        .count(),
                 lagKnown ? Long.toString(lag) : null,
                 lagKnown ? highest(consumers, ConsumerSummary::lagSeconds) : null,
                 rates.messages(),

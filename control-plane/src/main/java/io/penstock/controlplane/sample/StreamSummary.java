@@ -28,6 +28,7 @@ public record StreamSummary(
         Long bytes,
         Instant lastTime,
         Long consumerCount,
+        long pausedConsumers,
         String lagMessages,
         Double lagSeconds,
         Double inRate,

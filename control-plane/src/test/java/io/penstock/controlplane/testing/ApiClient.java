@@ -124,7 +124,8 @@ public final class ApiClient {
         all.forEach(request::header);
         try {
             HttpResponse<String> raw = HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
-            boolean file = raw.headers().firstValue("Content-Disposition").isPresent();
+            boolean file = raw.headers().firstValue("Content-Disposition").isPresent()
+                    || raw.headers().firstValue("Content-Type").orElse("").startsWith("application/openmetrics-text");
             JsonNode parsed =
                     raw.body().isEmpty() ? null : file ? TextNode.valueOf(raw.body()) : JSON.readTree(raw.body());
             return new Answer(raw.statusCode(), parsed, raw);
