@@ -69,7 +69,7 @@ final class OperatorAccess extends AccessControl {
                 workers.claims(),
                 broker.identity().cluster());
         VerifiedTokens tokens = new VerifiedTokens();
-        UserVerifier verifier = new UserVerifier(trust);
+        UserVerifier verifier = new UserVerifier(trust, () -> broker.regions().own());
         OperatorCallout callout = new OperatorCallout(directory, verifier, workers.callouts(), clock);
         this.authenticator = new OperatorAuthenticator(
                 directory,

@@ -7,6 +7,7 @@ import io.penstock.broker.ConnectionInfo;
 import io.penstock.broker.Identity;
 import io.penstock.broker.Management;
 import io.penstock.broker.UserLimits;
+import io.penstock.broker.internal.OpenRegions;
 import io.penstock.broker.permission.Permissions;
 import io.penstock.broker.resolver.LoadedAccount;
 import io.penstock.broker.resolver.TrustChain;
@@ -19,6 +20,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Decides what a user JWT is worth in its account, check by check in the fixed order. Pure. */
 final class UserVerifier {
@@ -26,8 +28,11 @@ final class UserVerifier {
     private static final long LATEST_EXPIRY = 253_402_300_799L;
 
     private final TrustChain trust;
+    private final Supplier<String> region;
 
-    UserVerifier(TrustChain trust) {
+    /** @param region gives this node's region, or null without gateways */
+    UserVerifier(TrustChain trust, Supplier<String> region) {
+        this.region = region;
         this.trust = trust;
     }
 
@@ -72,6 +77,12 @@ final class UserVerifier {
         }
         if (issuer.isRevoked(claims.subject(), claims.registered().issuedAt())) {
             throw new RefusedException.Revoked("user " + claims.subject() + " has been revoked");
+        }
+        String here = region.get();
+        if (here != null
+                && !isManagement(claims, issuer)
+                && !OpenRegions.of(issuer.tags()).allows(here)) {
+            throw new RefusedException("account " + account.key() + " is not open in region " + here);
         }
         return accept(claims, jwt, limits, account, windowEnd(claims, limits, connection, now));
     }
