@@ -10,6 +10,7 @@ import io.penstock.jetstream.account.Account;
 import io.penstock.jetstream.account.MemoryLedger;
 import io.penstock.jetstream.api.JsApi;
 import io.penstock.jetstream.api.catalog.StandaloneCatalog;
+import io.penstock.jetstream.api.catalog.StandaloneStreams;
 import io.penstock.jetstream.backup.Sessions;
 import io.penstock.jetstream.backup.Staging;
 import io.penstock.jetstream.config.JetStreamOptions;
@@ -17,11 +18,14 @@ import io.penstock.jetstream.host.ClusterMember;
 import io.penstock.jetstream.host.DroppedPublishes;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.GroupHosts;
+import io.penstock.jetstream.host.OwnStreams;
 import io.penstock.jetstream.node.DiskRoom;
 import io.penstock.jetstream.node.NodeLoops;
 import io.penstock.jetstream.node.NodeStorage;
 import io.penstock.jetstream.node.PlacementGroups;
 import io.penstock.jetstream.node.Scrubber;
+import io.penstock.jetstream.region.RegionNode;
+import io.penstock.jetstream.region.RegionSettings;
 import io.penstock.jetstream.repair.RepairCounts;
 import io.penstock.storage.StorageException;
 import io.penstock.storage.cache.IndexMemory;
@@ -66,6 +70,9 @@ public final class JetStream implements AutoCloseable {
     private final Map<GroupHost, PlacementGroups> groups = new LinkedHashMap<>();
 
     private Scrubber scrubber;
+
+    /** Null without gateways. */
+    private RegionNode regions;
 
     /** Hears the system account; null in a cluster. */
     private volatile InternalSubscription purges;
@@ -116,6 +123,16 @@ public final class JetStream implements AutoCloseable {
      * @param join what makes this node a member
      */
     public static JetStream start(JetStreamOptions options, ClusterJoin join, Consumer<AccountListener> accounts) {
+        return start(options, join, null, accounts);
+    }
+
+    /**
+     * As {@link #start(JetStreamOptions, ClusterJoin, Consumer)}, in the region that the options name.
+     *
+     * @param regions null without gateways
+     */
+    public static JetStream start(
+            JetStreamOptions options, ClusterJoin join, RegionSettings regions, Consumer<AccountListener> accounts) {
         NodeLoops loops = new NodeLoops(options.loops(), options.latencies().loopTurn());
         JetStream jetStream;
         try {
@@ -125,6 +142,9 @@ public final class JetStream implements AutoCloseable {
             throw e;
         }
         jetStream.begin();
+        if (regions != null) {
+            jetStream.joinRegions(regions);
+        }
         jetStream.scrubber = Scrubber.start(jetStream::directories);
         accounts.accept(jetStream.new Listener());
         return jetStream;
@@ -153,6 +173,21 @@ public final class JetStream implements AutoCloseable {
         return member == null
                 ? CompletableFuture.completedFuture(null)
                 : member.start().thenRun(hosts::serve);
+    }
+
+    private void joinRegions(RegionSettings settings) {
+        OwnStreams streams = member == null ? new StandaloneStreams(hosts) : member.streams();
+        regions = new RegionNode(hosts, streams, settings, storage.disk, options.storeDirectory());
+        CompletableFuture.runAsync(regions::start, hosts.control().loop()).join();
+    }
+
+    /** Streams led here that conflict with one of another region; -1 without gateways. Never waits. */
+    public long regionConflicts() {
+        return regions == null
+                ? -1
+                : hosts.accounts().all().stream()
+                        .mapToLong(account -> account.remote().conflicts())
+                        .sum();
     }
 
     private List<StoreDirectory> directories() {
@@ -302,6 +337,9 @@ public final class JetStream implements AutoCloseable {
         scrubber.close();
         if (purges != null) {
             purges.close();
+        }
+        if (regions != null) {
+            await(CompletableFuture.runAsync(regions::stop, hosts.control().loop()), null);
         }
         if (member != null) {
             await(CompletableFuture.runAsync(member::stop, hosts.control().loop()), null);

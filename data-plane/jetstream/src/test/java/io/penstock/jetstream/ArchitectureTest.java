@@ -25,6 +25,7 @@ class ArchitectureTest {
     private static final List<String> LAYERS = List.of(
             "",
             ".node",
+            ".region",
             ".cluster",
             ".api.cluster",
             ".cluster.placement",

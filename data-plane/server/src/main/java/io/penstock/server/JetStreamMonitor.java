@@ -318,6 +318,11 @@ final class JetStreamMonitor implements JetStreamSource {
     }
 
     @Override
+    public long regionConflicts() {
+        return jetStream.regionConflicts();
+    }
+
+    @Override
     public Memory memory() {
         return new Memory(jetStream.memory(), jetStream.options().indexBytes(), jetStream.indexBytes());
     }

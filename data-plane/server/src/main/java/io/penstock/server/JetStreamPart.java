@@ -4,10 +4,12 @@ import io.penstock.broker.Broker;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.ServerIdentity;
 import io.penstock.broker.internal.AccountListener;
+import io.penstock.broker.internal.InternalClient;
 import io.penstock.jetstream.JetStream;
 import io.penstock.jetstream.config.BatchLimits;
 import io.penstock.jetstream.config.JetStreamOptions;
 import io.penstock.jetstream.config.ServerLimits;
+import io.penstock.jetstream.region.RegionSettings;
 import io.penstock.server.config.JetStreamSettings;
 import io.penstock.server.config.ServerOptions;
 import io.penstock.server.log.ServerLog;
@@ -27,6 +29,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /** Starts, reloads and stops the JetStream of this node. */
@@ -56,7 +59,7 @@ final class JetStreamPart {
     /**
      * Opens the store and recovers all streams.
      *
-     * @param accounts hears of accounts in use on other nodes of the cluster
+     * @param accounts hears of accounts in use on other nodes of the cluster, or in other regions
      * @param begunNanos when the process began, or when JetStream last stopped in it
      */
     static JetStreamPart start(
@@ -81,18 +84,22 @@ final class JetStreamPart {
                     .disk(disk)
                     .latencies(latencies.recorders())
                     .systemAccount(broker.accounts().system().name())
+                    .region(Objects.requireNonNullElse(broker.regions().own(), ""))
                     .meteringAccount(
                             options.metering() == null ? "" : options.metering().account())
                     .build();
             ClusterPart cluster = ClusterPart.open(
                     broker, options, identity.name(), disk, own.storeDirectory(), accounts, begunNanos);
             List<AccountListener> listeners = new ArrayList<>();
-            JetStream started = startOrClose(own, cluster, listeners::add);
+            InternalClient system = broker.accounts().system().internalClient(ConnectionKind.JETSTREAM);
+            RegionSettings regions =
+                    own.region().isEmpty() ? null : new RegionSettings(broker.regions(), system, accounts);
+            JetStream started = startOrClose(own, cluster, regions, listeners::add);
             listeners.forEach(broker.accounts()::addListener);
             if (cluster != null) {
                 cluster.begin();
             } else {
-                started.serveSystem(broker.accounts().system().internalClient(ConnectionKind.JETSTREAM));
+                started.serveSystem(system);
             }
             log.info("Took " + Duration.between(begun, Instant.now()).toMillis() + "ms to start JetStream");
             long stored = started.sums().storage();
@@ -114,9 +121,9 @@ final class JetStreamPart {
     }
 
     private static JetStream startOrClose(
-            JetStreamOptions options, ClusterPart cluster, Consumer<AccountListener> accounts) {
+            JetStreamOptions options, ClusterPart cluster, RegionSettings regions, Consumer<AccountListener> accounts) {
         try {
-            return JetStream.start(options, cluster, accounts);
+            return JetStream.start(options, cluster, regions, accounts);
         } catch (StorageException e) {
             // After a refused reload the process lives on, and must not keep the peer link open.
             if (cluster != null) {

@@ -25,6 +25,7 @@ public final class Account {
     private final AtomicLong apiTotal = new AtomicLong();
     private final AtomicLong apiErrors = new AtomicLong();
     private volatile Access access = Access.NONE;
+    private volatile RemoteStreams remote = RemoteStreams.NONE;
 
     Account(String name, MemoryLedger.Share memory, BatchRoom batches) {
         this.name = name;
@@ -47,6 +48,18 @@ public final class Account {
 
     public StreamDirectory directory() {
         return directory;
+    }
+
+    public RemoteStreams remote() {
+        return remote;
+    }
+
+    /** As {@link #remote}, to be written. On the control loop. */
+    public RemoteStreams remoteToChange() {
+        if (remote == RemoteStreams.NONE) {
+            remote = new RemoteStreams(name);
+        }
+        return remote;
     }
 
     public StorageLedger ledger() {

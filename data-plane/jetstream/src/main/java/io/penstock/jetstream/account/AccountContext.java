@@ -78,6 +78,18 @@ public final class AccountContext {
         return name().equals(loop.options().meteringAccount());
     }
 
+    /** Whether the account's streams in other regions are one set with those here. */
+    public boolean spansRegions() {
+        return loop.regional()
+                && !isMetering()
+                && (limits == null || !limits.regions().local());
+    }
+
+    /** The account's streams in other regions. */
+    public RemoteStreams remote() {
+        return spansRegions() ? shared.remote() : RemoteStreams.NONE;
+    }
+
     /** What the operator forbids the account. */
     public Restriction restriction() {
         return restriction;

@@ -5,6 +5,7 @@ import io.penstock.protocol.jetstream.StorageType;
 import java.util.Collection;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 
 /** The accounts of a node, and what they use of it together. Any thread. */
 public final class Accounts {
@@ -21,6 +22,9 @@ public final class Accounts {
     private final AtomicLong inMemory = new AtomicLong();
     private final AtomicLong inFiles = new AtomicLong();
     private volatile Elsewhere elsewhere = (account, tier) -> Resources.Usage.NONE;
+
+    private volatile BiConsumer<String, String> streamWatcher = (account, stream) -> {};
+    private volatile boolean regionsInSync = true;
 
     public Accounts(JetStreamOptions options) {
         this.options = options;
@@ -69,6 +73,24 @@ public final class Accounts {
             sum += account.access().client() == null ? 0 : account.directory().reserved(type);
         }
         return sum;
+    }
+
+    /** Sets who hears, on the stream's loop, that an entry of an account's directory has changed. */
+    public void watchStreams(BiConsumer<String, String> watcher) {
+        streamWatcher = watcher;
+    }
+
+    public void streamChanged(String account, String stream) {
+        streamWatcher.accept(account, stream);
+    }
+
+    /** False while another region may have streams that this node does not know of. */
+    public boolean regionsInSync() {
+        return regionsInSync;
+    }
+
+    public void regionsInSync(boolean inSync) {
+        regionsInSync = inSync;
     }
 
     public Elsewhere elsewhere() {

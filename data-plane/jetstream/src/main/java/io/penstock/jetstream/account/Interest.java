@@ -12,8 +12,17 @@ public final class Interest {
     private final AccountContext account;
     private final Map<String, InternalSubscription> subscriptions = new TreeMap<>();
 
+    /** Empty for plain subscriptions. */
+    private final String queue;
+
     public Interest(AccountContext account) {
+        this(account, "");
+    }
+
+    /** @param queue the queue group to listen in; empty for none */
+    public Interest(AccountContext account, String queue) {
         this.account = account;
+        this.queue = queue;
     }
 
     /** Listens to these subjects and to no others. What is old ends first: no message is heard twice. */
@@ -25,8 +34,13 @@ public final class Interest {
             e.getValue().close();
             return true;
         });
-        wanted.forEach((subject, handler) ->
-                subscriptions.computeIfAbsent(subject, s -> account.client().subscribe(s, handler)));
+        wanted.forEach((subject, handler) -> subscriptions.computeIfAbsent(subject, s -> subscribe(s, handler)));
+    }
+
+    private InternalSubscription subscribe(String subject, InternalHandler handler) {
+        return queue.isEmpty()
+                ? account.client().subscribe(subject, handler)
+                : account.client().subscribeQueue(subject, queue, handler);
     }
 
     /** Whether a subject is among those a stream takes. */

@@ -73,11 +73,18 @@ public final class Resources {
         return all == null || all.tiers().isEmpty() ? 0 : config.numReplicas();
     }
 
-    /** Bytes in use, on all nodes, that count towards the limit a stream is under. */
+    /** Bytes in use, on all nodes of all regions, that count towards the limit a stream is under. */
     public static long used(AccountContext account, StreamConfig config) {
         int tier = tier(account, config);
+        Usage remote = account.remote().usage(tier);
+        return usedInRegion(account, config.storage(), tier)
+                + (config.storage() == StorageType.MEMORY ? remote.memory() : remote.storage());
+    }
+
+    /** Bytes in use on the nodes of this region that count towards a tier's limit, or with 0 the account's. */
+    public static long usedInRegion(AccountContext account, StorageType type, int tier) {
         Usage others = account.node().elsewhere().of(account.name(), tier);
-        return account.shared().ledger().used(config.storage(), tier)
-                + (config.storage() == StorageType.MEMORY ? others.memory() : others.storage());
+        return account.shared().ledger().used(type, tier)
+                + (type == StorageType.MEMORY ? others.memory() : others.storage());
     }
 }

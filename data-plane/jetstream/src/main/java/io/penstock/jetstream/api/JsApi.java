@@ -1,6 +1,7 @@
 package io.penstock.jetstream.api;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.jetstream.api.catalog.RegionChecks;
 import io.penstock.jetstream.api.consumer.ConsumerChanges;
 import io.penstock.jetstream.api.consumer.ConsumerRequests;
 import io.penstock.jetstream.api.consumer.LetterService;
@@ -77,6 +78,9 @@ public final class JsApi implements ApiHandler {
         try {
             GroupHost host = call.account().host();
             if (LetterService.handle(call)) {
+                if (host.isControl()) {
+                    host.hosts().catalog().forwardLetters(call);
+                }
                 return;
             }
             if (host.isControl()
@@ -180,6 +184,7 @@ public final class JsApi implements ApiHandler {
             case "PURGE" -> purges.purge(call, require(named, name));
             case "SNAPSHOT" -> backups.snapshot(call, require(named, name));
             case "RESTORE" -> backups.restore(call, require(named, name));
+            case "PROMOTE" -> throw RegionChecks.noPromotion();
             case "PEER", "LEADER", "CANCEL_MOVE" -> throw JsError.CLUSTER_REQUIRED.raise();
             default -> throw new UnknownRequestException();
         }

@@ -25,6 +25,7 @@ import java.util.concurrent.atomic.AtomicReference;
  * @param systemAccount name of the system account, shown with what is replicated; empty when there is none
  * @param meteringAccount name of the account of the usage stream, which tenants must not crowd out: the server's storage
  *     limit does not apply to it; empty when there is none
+ * @param region name of this node's region; empty without gateways
  * @param maxPending most bytes of a direct get that names no limit; default 64 MiB
  * @param loops threads on which groups live, beside the control loop; default one for each core, at most 16
  * @param memoryBudget bytes of heap for streams, consumers, message ids and pending messages; default 45 % of the heap
@@ -47,6 +48,7 @@ public record JetStreamOptions(
         String clusterName,
         String systemAccount,
         String meteringAccount,
+        String region,
         long maxPending,
         int loops,
         long memoryBudget,
@@ -144,6 +146,7 @@ public record JetStreamOptions(
         b.clusterName = clusterName;
         b.systemAccount = systemAccount;
         b.meteringAccount = meteringAccount;
+        b.region = region;
         b.maxPending = maxPending;
         b.loops = loops;
         b.memoryBudget = memoryBudget;
@@ -162,6 +165,7 @@ public record JetStreamOptions(
         private String clusterName = "";
         private String systemAccount = "";
         private String meteringAccount = "";
+        private String region = "";
         private boolean syncAlways = true;
         private long syncIntervalNanos = 120_000_000_000L;
         private long maxMemory = -1;
@@ -276,6 +280,11 @@ public record JetStreamOptions(
             return this;
         }
 
+        public Builder region(String value) {
+            this.region = value;
+            return this;
+        }
+
         public Builder meteringAccount(String value) {
             this.meteringAccount = value;
             return this;
@@ -331,6 +340,7 @@ public record JetStreamOptions(
                     clusterName,
                     systemAccount,
                     meteringAccount,
+                    region,
                     maxPending,
                     loops,
                     memoryBudget,

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
  * @param reply where the answer goes; null when nobody wants one
  * @param heard when it reached this node, by its steady clock. A node that leads only since then ignores it, because the
  *     former leader answers it
+ * @param answered runs, on any loop, when this node sends the answer; may be null
  */
 public record ApiCall(
         HostedAccount account,
@@ -20,7 +21,31 @@ public record ApiCall(
         byte[] headers,
         byte[] body,
         MessageOrigin origin,
-        long heard) {
+        long heard,
+        CallScope scope,
+        Runnable answered) {
+    /** As a client sends it. */
+    public ApiCall(
+            HostedAccount account,
+            String subject,
+            String reply,
+            byte[] headers,
+            byte[] body,
+            MessageOrigin origin,
+            long heard) {
+        this(account, subject, reply, headers, body, origin, heard, CallScope.ACCOUNT, null);
+    }
+
+    /** The same request, for this region's catalog to answer without looking further. */
+    public ApiCall checked(Runnable whenAnswered) {
+        return new ApiCall(account, subject, reply, headers, body, origin, heard, CallScope.CHECKED, whenAnswered);
+    }
+
+    /** Whether a node asks it for its part of another request, which is the one that is counted and audited. */
+    public boolean isPart() {
+        return origin == null && scope != CallScope.ACCOUNT;
+    }
+
     /** How new the answer is asked to be, by the header {@code Penstock-Consistency}; null when nothing is asked. */
     public String consistency() {
         return headers.length == 0 ? null : Headers.value(headers, "Penstock-Consistency");
@@ -33,7 +58,9 @@ public record ApiCall(
 
     /** The same request, to be answered from the loop of {@code other}. */
     public ApiCall on(HostedAccount other) {
-        return other == account ? this : new ApiCall(other, subject, reply, headers, body, origin, heard);
+        return other == account
+                ? this
+                : new ApiCall(other, subject, reply, headers, body, origin, heard, scope, answered);
     }
 
     /** Runs {@code action} with this request on the loop of another host, and ends the turn there. */

@@ -20,7 +20,15 @@ public final class ApiSubjects {
 
     /** Requests about streams that the catalog answers. */
     private static final List<String> CATALOG = List.of(
-            "CREATE.", "UPDATE.", "DELETE.", "RESTORE.", "PEER.", "CANCEL_MOVE.", "CHECK_CREATE.", "CHECK_UPDATE.");
+            "CREATE.",
+            "UPDATE.",
+            "DELETE.",
+            "RESTORE.",
+            "PEER.",
+            "CANCEL_MOVE.",
+            "CHECK_CREATE.",
+            "CHECK_UPDATE.",
+            "PROMOTE.");
 
     /** Requests of the catalog whose outcome depends on what was published before. */
     private static final List<String> AFTER_WRITES = List.of("LIST", "UPDATE.", "DELETE.");

@@ -16,7 +16,7 @@ final class ApiSubscriptions {
     /** The queue group of the nodes of a cluster, for what only one of them is to hear. */
     private static final String QUEUE = "_sys_";
 
-    /** What every node of a cluster hears: all requests but those for messages, which streams take themselves. */
+    /** What every node of a cluster or region hears: all requests but those for messages, which streams take themselves. */
     private static final List<String> CLUSTER_REQUESTS = List.of(
             "INFO",
             "STREAM.>",
@@ -40,13 +40,13 @@ final class ApiSubscriptions {
 
     private final AccountContext account;
     private final RequestIntake intake;
-    private final boolean clustered;
+    private final boolean distributed;
     private final List<InternalSubscription> subscriptions = new ArrayList<>();
 
     ApiSubscriptions(AccountContext account, RequestIntake intake) {
         this.account = account;
         this.intake = intake;
-        this.clustered = account.loopContext().clustered();
+        this.distributed = account.loopContext().distributed();
     }
 
     void open() {
@@ -54,7 +54,7 @@ final class ApiSubscriptions {
             return;
         }
         InternalClient client = account.client();
-        if (clustered) {
+        if (distributed) {
             CLUSTER_REQUESTS.forEach(pattern -> subscriptions.add(client.subscribe(API + pattern, intake::request)));
         } else {
             subscriptions.add(client.subscribe(API + ">", intake::request));
@@ -65,7 +65,7 @@ final class ApiSubscriptions {
             String prefix = "$JS." + domain + ".API.";
             InternalHandler handler = m -> inDomain(client, m, m.subject().substring(prefix.length()));
             subscriptions.add(
-                    clustered
+                    distributed
                             ? client.subscribeQueue(prefix + ">", QUEUE, handler)
                             : client.subscribe(prefix + ">", handler));
         }
@@ -73,7 +73,7 @@ final class ApiSubscriptions {
 
     private void inDomain(InternalClient client, InboundMessage message, String rest) {
         boolean stored = rest.startsWith("$KV.") || rest.startsWith("$OBJ.") || rest.startsWith("$O.");
-        if (clustered || stored) {
+        if (distributed || stored) {
             // One node hears it; the node that answers or stores it hears it without the domain.
             String subject = stored ? rest : API + rest;
             if (!message.forward(subject)) {

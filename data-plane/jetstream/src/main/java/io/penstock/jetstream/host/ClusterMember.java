@@ -11,6 +11,9 @@ public interface ClusterMember {
      */
     CompletableFuture<Void> start();
 
+    /** The streams of the metadata. */
+    OwnStreams streams();
+
     /** Ends, before the groups do. On the control loop. */
     void stop();
 

@@ -39,6 +39,7 @@ public final class GroupHosts {
 
     private volatile Census census;
     private volatile StreamCatalog catalog;
+    private volatile Consumer<HostedAccount> accessWatcher = account -> {};
 
     /**
      * @param loops the control loop, then the group loops; they share one steady clock
@@ -194,8 +195,16 @@ public final class GroupHosts {
                 if (host.isControl() || host.existing(account) != null) {
                     host.account(account).access(access);
                 }
+                if (host.isControl()) {
+                    accessWatcher.accept(host.account(account));
+                }
             });
         }
+    }
+
+    /** Sets who hears, on the control loop, that an account's rights have changed. */
+    public void watchAccess(Consumer<HostedAccount> watcher) {
+        accessWatcher = watcher;
     }
 
     public Accounts accounts() {
@@ -219,6 +228,10 @@ public final class GroupHosts {
     /** Sets the catalog; before any account is enabled. */
     public void catalog(StreamCatalog streams) {
         catalog = streams;
+    }
+
+    public Census census() {
+        return census;
     }
 
     /** Sets who counts what accounts use on all nodes. */

@@ -52,7 +52,7 @@ public final class RequestRouter {
     }
 
     /** Queues a request. Any thread. */
-    void submit(ApiCall call) {
+    public void submit(ApiCall call) {
         int dropped = queue.add(call);
         if (dropped > 0) {
             loop.execute(() -> account.advisories().limitReached(dropped));

@@ -92,7 +92,7 @@ public final class SoloGroups {
     }
 
     /** Whether there are logs and all of them lead. */
-    synchronized boolean leading() {
+    public synchronized boolean leading() {
         return !logs.isEmpty() && logs.values().stream().allMatch(log -> log.group.leading());
     }
 

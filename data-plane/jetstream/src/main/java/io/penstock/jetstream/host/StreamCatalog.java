@@ -28,6 +28,9 @@ public interface StreamCatalog {
         throw JsError.STREAM_RESTORE.raise("nobody here places streams in the cluster");
     }
 
+    /** Passes a request about dead letters on to its stream, if that is in another region. */
+    default void forwardLetters(ApiCall call) {}
+
     /** The account's stream, on any node, that takes messages of this subject; null when there is none. */
     default StreamConfig streamFor(String account, String subject) {
         return null;

@@ -129,6 +129,16 @@ public final class LoopContext {
         return random;
     }
 
+    /** Whether the node has gateways. */
+    public boolean regional() {
+        return !options.region().isEmpty();
+    }
+
+    /** Whether other nodes have streams too, so that each stream must subscribe to its own pulls and direct gets. */
+    public boolean distributed() {
+        return clustered || regional();
+    }
+
     /** Whether the node is a member of a cluster. */
     public boolean clustered() {
         return clustered;

@@ -6,6 +6,7 @@ import io.penstock.consensus.RaftEngine;
 import io.penstock.consensus.RaftGroup;
 import io.penstock.consensus.ReplicatedLog.Role;
 import io.penstock.consensus.link.PeerLinks;
+import io.penstock.jetstream.api.cluster.MetadataStreams;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.cluster.ClusterCensus;
 import io.penstock.jetstream.cluster.ClusterReports;
@@ -29,6 +30,7 @@ import io.penstock.jetstream.cluster.rpc.PeerRpc;
 import io.penstock.jetstream.host.ClusterMember;
 import io.penstock.jetstream.host.GroupHost;
 import io.penstock.jetstream.host.GroupHosts;
+import io.penstock.jetstream.host.OwnStreams;
 import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.storage.disk.Disk;
 import java.nio.file.Path;
@@ -67,6 +69,7 @@ public final class ClusterNode implements ClusterMember {
     private final String self;
     private final String incarnation;
     private final MetaMachine machine;
+    private final MetadataStreams streams;
     private final ClusterParts parts;
     private final ClusterApiWiring api;
     private final ClusterFormation formation;
@@ -102,6 +105,7 @@ public final class ClusterNode implements ClusterMember {
         this.self = settings.name();
         MetaStore store = new MetaStore(disk, directory);
         this.machine = new MetaMachine(loop, store, writer, new Changes());
+        this.streams = new MetadataStreams(machine);
         this.incarnation = NodeIdentity.recover(store, machine, raft, control.random());
         PeerRpc rpc = new PeerRpc(self, links, loop, task -> inBackground(control.context(), task));
         this.parts = ClusterParts.of(hosts, settings, incarnation, machine, rpc, new LocalGroups(hosts, groups));
@@ -180,7 +184,13 @@ public final class ClusterNode implements ClusterMember {
         CompletableFuture<Void> opened = opener.openAll();
         parts.assignments().reconcileAll();
         parts.memory().updateAll();
+        streams.replaced();
         return opened;
+    }
+
+    @Override
+    public OwnStreams streams() {
+        return streams;
     }
 
     @Override
@@ -252,12 +262,14 @@ public final class ClusterNode implements ClusterMember {
             parts.accounts().require(stream.account());
             parts.memory().update(stream.account());
             parts.assignments().assigned(stream);
+            streams.changed(stream.account(), stream.stream());
         }
 
         @Override
         public void removed(String account, String stream, long generation) {
             parts.memory().update(account);
             parts.assignments().removed(generation);
+            streams.changed(account, stream);
         }
 
         @Override

@@ -2,7 +2,7 @@ package io.penstock.jetstream.sourcing;
 
 import io.penstock.broker.internal.InternalClient.InternalHandler;
 import io.penstock.broker.internal.InternalClient.InternalSubscription;
-import io.penstock.jetstream.assignment.StreamAssignment;
+import io.penstock.jetstream.consumer.deadletter.StreamLookup;
 import io.penstock.jetstream.state.source.Source;
 import io.penstock.jetstream.stream.StreamLeader;
 import io.penstock.protocol.Subjects;
@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Lets a mirror with {@code mirror_direct} answer direct gets in its origin's name, in a cluster. While a stream of that name
+ * Lets a mirror with {@code mirror_direct} answer direct gets in its origin's name, in a cluster or region. While a stream of that name
  * answers, the mirror does not: it is no nearer, and its answers may be older. Owned by the loop.
  */
 public final class MirrorReads {
@@ -49,7 +49,7 @@ public final class MirrorReads {
 
     /** @param link null when the stream is no mirror */
     void update(SourceLink link) {
-        if (link == null || !stream.group().clustered() || !answers(stream) || originAnswers(link)) {
+        if (link == null || !stream.group().loopContext().distributed() || !answers(stream) || originAnswers(link)) {
             stop();
         } else if (subscriptions.isEmpty()) {
             String subject = GET + Subjects.fromUtf8(link.source().config().name());
@@ -62,9 +62,8 @@ public final class MirrorReads {
 
     private boolean originAnswers(SourceLink link) {
         StreamSource origin = link.source().config();
-        StreamAssignment local =
-                stream.group().assignments().get(stream.account().name(), origin.name());
-        return local != null && (origin.external() != null || !link.unreachable());
+        return new StreamLookup(stream.group(), stream.account()).exists(origin.name())
+                && (origin.external() != null || !link.unreachable());
     }
 
     void stop() {

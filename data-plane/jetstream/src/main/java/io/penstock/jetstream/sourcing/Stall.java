@@ -31,7 +31,9 @@ record Stall(Reason reason, ApiError error) {
             return new Stall(Reason.ORIGIN_MISSING, error);
         }
         return new Stall(
-                is(error, JsError.CLUSTER_NOT_AVAIL) || is(error, JsError.STREAM_OFFLINE)
+                is(error, JsError.CLUSTER_NOT_AVAIL)
+                                || is(error, JsError.STREAM_OFFLINE)
+                                || is(error, JsError.STREAM_OFFLINE_REASON)
                         ? Reason.ORIGIN_UNREACHABLE
                         : Reason.ORIGIN_REFUSED,
                 error);

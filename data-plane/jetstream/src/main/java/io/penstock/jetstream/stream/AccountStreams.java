@@ -3,6 +3,7 @@ package io.penstock.jetstream.stream;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.StreamDirectory;
 import io.penstock.jetstream.group.GroupContext;
+import io.penstock.jetstream.loop.Slices;
 import io.penstock.jetstream.quota.QuotaKey;
 import io.penstock.jetstream.quota.StreamAmount;
 import io.penstock.jetstream.state.Phase;
@@ -14,6 +15,8 @@ import java.util.TreeMap;
 
 /** An account's streams on one loop: those led here and, in a cluster, all replicas. Owned by the loop. */
 public final class AccountStreams {
+    private static final int STREAMS_PER_TURN = 100;
+
     private final AccountContext context;
     private final RequestHandler requests;
     private final TreeMap<String, StreamLeader> led = new TreeMap<>();
@@ -54,6 +57,22 @@ public final class AccountStreams {
         led.values().forEach(stream -> stream.ledConsumers().resume());
     }
 
+    /** The account's streams in other regions have changed in a way that may concern those here. */
+    public void regionsChanged() {
+        Slices.forEach(
+                context.loopContext().loop(),
+                List.copyOf(led.values()).iterator(),
+                STREAMS_PER_TURN,
+                StreamLeader::regionsChanged,
+                () -> {});
+        Slices.forEach(
+                context.loopContext().loop(),
+                List.copyOf(held.keySet()).iterator(),
+                STREAMS_PER_TURN,
+                name -> held.getOrDefault(name, List.of()).forEach(StreamReplica::configure),
+                () -> {});
+    }
+
     /** Whether the account is enabled and this node serves it. */
     public boolean serving() {
         return serving;
@@ -75,6 +94,7 @@ public final class AccountStreams {
             directory()
                     .put(new StreamDirectory.Entry(
                             stream, loop, stream.machine().config()));
+            context.node().streamChanged(context.name(), stream.name());
         }
     }
 
@@ -82,6 +102,7 @@ public final class AccountStreams {
     void letGo(StreamLeader stream) {
         led.remove(stream.name(), stream);
         directory().remove(stream.name(), stream);
+        context.node().streamChanged(context.name(), stream.name());
     }
 
     StreamDirectory directory() {

@@ -176,7 +176,11 @@ final class PublishPipeline {
         if (!ownership.heardElsewhere()) {
             command.cameEarly();
         }
-        return arrival == null || command.batch() != null || arrival.takes(command);
+        // With gateways both leaders are in one queue group, so only one of them hears a message.
+        return arrival == null
+                || command.batch() != null
+                || writer.account().loopContext().regional()
+                || arrival.takes(command);
     }
 
     /** The stream is in this group from now on, and was in another. */

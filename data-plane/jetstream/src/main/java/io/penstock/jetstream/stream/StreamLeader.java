@@ -255,6 +255,13 @@ public final class StreamLeader implements StreamEvents {
                 && (assigned == null || assigned.generation() != machine.generation());
     }
 
+    /** The account's streams in other regions have changed. */
+    void regionsChanged() {
+        if (serving) {
+            subscriptions.all(machine.config());
+        }
+    }
+
     // --- moving ---------------------------------------------------------------------------------------------------
 
     /** Lets the stream rest, so that the other group can take all of it; completes once that is in the log. */
@@ -295,7 +302,9 @@ public final class StreamLeader implements StreamEvents {
      */
     public void leave(Forwarder to, List<String> subjects) {
         release("Leadership Change");
-        subscriptions.onlyPublishes(subjects);
+        subscriptions.onlyPublishes(account.remote()
+                .standing(machine.config().toBuilder().subjects(subjects).build())
+                .subjects());
         ownership.forward(to);
     }
 

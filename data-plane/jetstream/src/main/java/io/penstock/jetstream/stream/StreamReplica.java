@@ -5,7 +5,6 @@ import io.penstock.jetstream.group.GroupContext;
 import io.penstock.jetstream.state.Phase;
 import io.penstock.jetstream.state.StreamEvents;
 import io.penstock.jetstream.state.StreamMachine;
-import io.penstock.protocol.Subjects;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,6 +19,8 @@ final class StreamReplica implements StreamEvents {
     private final AccountStreams account;
     private final StreamMachine machine;
     private final List<InternalSubscription> subscriptions = new ArrayList<>();
+
+    private String subscribed = "";
 
     StreamReplica(GroupContext group, AccountStreams account, StreamMachine machine) {
         this.group = group;
@@ -57,11 +58,15 @@ final class StreamReplica implements StreamEvents {
     void configure() {
         show(readable() && machine.phase() == Phase.SERVING);
         boolean wanted = readable() && machine.config().allowDirect() && account.serving();
-        if (!wanted) {
+        String subject = wanted
+                ? StreamSubscriptions.directGets(
+                        machine.config(), account.context().remote().standing(machine.config()))
+                : "";
+        if (!subject.equals(subscribed)) {
             unsubscribe();
-        } else if (subscriptions.isEmpty()) {
-            String subject =
-                    "$JS.API.DIRECT.GET." + Subjects.fromUtf8(machine.config().name());
+        }
+        if (wanted && subscriptions.isEmpty()) {
+            subscribed = subject;
             subscriptions.add(account.context().client().subscribeQueue(subject, QUEUE, account.requests()::request));
             subscriptions.add(
                     account.context().client().subscribeQueue(subject + ".>", QUEUE, account.requests()::request));

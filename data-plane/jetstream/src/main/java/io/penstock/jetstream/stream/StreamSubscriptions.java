@@ -3,48 +3,98 @@ package io.penstock.jetstream.stream;
 import io.penstock.broker.internal.InternalClient.InternalHandler;
 import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.Interest;
+import io.penstock.jetstream.account.Standing;
+import io.penstock.jetstream.loop.LoopContext;
 import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.NatsHash;
 import io.penstock.protocol.jetstream.StreamConfig;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** The subjects on which a stream's leader listens. Owned by the loop. */
+/**
+ * The subjects on which a stream's leader listens. Owned by the loop.
+ *
+ * <p>With gateways it takes publishes and pulls in a queue group. If streams of two regions want a message, exactly one gets
+ * it, and that of the sender's region comes first.
+ */
 final class StreamSubscriptions {
+    /** Clients cannot join a queue group with this prefix. */
+    private static final String QUEUE_PREFIX = "_sys_penstock_";
 
-    private final Interest interest;
-    private final boolean clustered;
+    private final AccountContext account;
+    private final Interest publishers;
+    private final Interest readers;
+    private final Interest flowControl;
     private final RequestHandler requests;
     private final InternalHandler publishes;
 
+    /** The stream's name while it listens to everything, else null. */
+    private String name;
+
     StreamSubscriptions(AccountContext account, RequestHandler requests, InternalHandler publishes) {
-        this.interest = new Interest(account);
-        this.clustered = account.loopContext().clustered();
+        this.account = account;
+        this.publishers = new Interest(account, queue(account, "publish_"));
+        this.readers = new Interest(account, queue(account, "read_"));
+        this.flowControl = new Interest(account);
         this.requests = requests;
         this.publishes = publishes;
     }
 
+    /** A stream of an importing account, or of another domain behind a leaf link, must get its own copy. */
+    private static String queue(AccountContext account, String use) {
+        LoopContext loop = account.loopContext();
+        return loop.regional()
+                ? QUEUE_PREFIX
+                        + use
+                        + NatsHash.of(account.name() + " " + loop.options().domain())
+                : "";
+    }
+
+    /**
+     * The pattern of a stream's direct gets. Gateways announce interest only in the literal {@code DIRECT.GET} and {@code
+     * MSG.NEXT}, so with a wildcard there a stream that shares its name gets no requests from other regions.
+     */
+    static String directGets(StreamConfig config, Standing standing) {
+        return "$JS.API.DIRECT." + (standing.sharesName() ? "*." : "GET.") + Subjects.fromUtf8(config.name());
+    }
+
     /** Listens for publishes, pulls and flow control. */
     void all(StreamConfig config) {
-        Map<String, InternalHandler> wanted = publishers(config.subjects());
-        if (clustered) {
-            // On a node alone the account hears these for all its streams.
-            String token = Subjects.fromUtf8(config.name());
-            wanted.put("$JS.API.CONSUMER.MSG.NEXT." + token + ".*", requests::request);
-            wanted.put("$JS.FC." + token + ".>", requests::flowControl);
+        name = config.name();
+        Standing standing = account.remote().lead(config);
+        publishers.only(handlers(standing.subjects()));
+        if (!account.loopContext().distributed()) {
+            // The account hears the rest for all its streams.
+            return;
         }
-        interest.only(wanted);
+        String token = Subjects.fromUtf8(name);
+        Map<String, InternalHandler> reads = new TreeMap<>();
+        reads.put("$JS.API.CONSUMER.MSG." + (standing.sharesName() ? "*." : "NEXT.") + token + ".*", requests::request);
+        if (!account.loopContext().clustered() && config.allowDirect()) {
+            // In a cluster each replica takes these.
+            reads.put(directGets(config, standing), requests::request);
+            reads.put(directGets(config, standing) + ".>", requests::request);
+        }
+        readers.only(reads);
+        flowControl.only(Map.of("$JS.FC." + token + ".>", requests::flowControl));
     }
 
     void onlyPublishes(List<String> subjects) {
-        interest.only(publishers(subjects));
+        if (name != null) {
+            account.shared().remote().release(name);
+            name = null;
+        }
+        readers.none();
+        flowControl.none();
+        publishers.only(handlers(subjects));
     }
 
     void none() {
-        interest.none();
+        onlyPublishes(List.of());
     }
 
-    private Map<String, InternalHandler> publishers(List<String> subjects) {
+    private Map<String, InternalHandler> handlers(List<String> subjects) {
         Map<String, InternalHandler> wanted = new TreeMap<>();
         subjects.forEach(subject -> wanted.put(Subjects.fromUtf8(subject), publishes));
         return wanted;

@@ -33,6 +33,9 @@ public interface JetStreamSource {
     /** Figures for metrics. */
     Totals totals();
 
+    /** Streams led here whose name or subjects a stream of another region has too; -1 without gateways. */
+    long regionConflicts();
+
     /**
      * How much of JetStream is wanted.
      *

@@ -156,6 +156,13 @@ final class Metrics {
         gauge("penstock_jetstream_messages", "Messages in all streams.", totals.messages());
         counter("penstock_jetstream_api_requests", "Requests to the API.", totals.apiTotal());
         counter("penstock_jetstream_api_errors", "Requests to the API that failed.", totals.apiErrors());
+        long conflicts = jetStream.regionConflicts();
+        if (conflicts >= 0) {
+            gauge(
+                    "penstock_jetstream_region_conflicts",
+                    "Streams that conflict with one of another region.",
+                    conflicts);
+        }
         storage(jetStream.storage());
         memory.jetStream(jetStream.memory());
         jetStream.latencies().addTo(scrape);

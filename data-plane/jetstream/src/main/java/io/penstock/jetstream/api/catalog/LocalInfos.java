@@ -1,6 +1,7 @@
 package io.penstock.jetstream.api.catalog;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.jetstream.api.request.Views;
 import io.penstock.jetstream.host.EachLoop;
 import io.penstock.jetstream.host.GroupHost;
@@ -37,7 +38,13 @@ public final class LocalInfos {
         Consumer<String> describe = name -> {
             StreamLeader stream = account.stream(name);
             if (stream != null) {
-                found.put(name, JetStreamJson.tree(Views.stream(stream, false, host.clustered(), null, null)));
+                ObjectNode info = JetStreamJson.tree(Views.stream(stream, false, host.clustered(), null, null));
+                found.put(
+                        name,
+                        stream.account()
+                                .remote()
+                                .standing(stream.machine().config())
+                                .addTo(info));
             }
         };
         List<String> here =

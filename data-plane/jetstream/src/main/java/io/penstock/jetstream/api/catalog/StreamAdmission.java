@@ -86,10 +86,10 @@ public final class StreamAdmission {
         Assignments assignments = account.host().assignments();
         if (assignments != null) {
             StreamAssignment assigned = assignments.get(account.name(), name);
-            return assigned == null ? null : assigned.config();
+            return assigned == null ? account.context().remote().config(name) : assigned.config();
         }
         StreamDirectory.Entry entry = account.context().shared().directory().get(name);
-        return entry == null ? null : entry.config();
+        return entry == null ? account.context().remote().config(name) : entry.config();
     }
 
     private static JetStreamLimits limits(HostedAccount account, int replicas) {
@@ -108,17 +108,20 @@ public final class StreamAdmission {
     }
 
     /**
-     * Checks a stream against the account's restriction and limits, and a new one against this node's memory.
+     * Checks a stream against the account's other regions, restriction and limits, and a new one against this node's memory.
      *
      * @param before its configuration so far, null for a new one
      * @param others number and reservations of the account's other streams, by tier; 0 stands for all
      */
     public static void checkLimits(
             HostedAccount account, StreamConfig config, StreamConfig before, IntFunction<Resources.Usage> others) {
+        RegionChecks.check(account, config, before);
         Restrictions.checkStream(account.context(), config, before);
         JetStreamLimits limits = limits(account, config.numReplicas());
         boolean tiered = !account.limits().tiers().isEmpty();
-        Resources.Usage reserved = others.apply(tiered ? config.numReplicas() : 0);
+        int tier = tiered ? config.numReplicas() : 0;
+        Resources.Usage reserved =
+                others.apply(tier).plus(account.context().remote().usage(tier));
         // A stream that is scaled is a new one to the other tier.
         boolean enters = before == null || (tiered && before.numReplicas() != config.numReplicas());
         if (enters && limits.streams() > 0 && reserved.streams() >= limits.streams()) {

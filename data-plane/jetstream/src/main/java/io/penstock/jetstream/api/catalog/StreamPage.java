@@ -57,7 +57,8 @@ public record StreamPage<T>(int total, int offset, int limit, List<T> streams) {
         }
     }
 
-    private static boolean overlaps(StreamConfig config, String subject) {
+    /** Whether a stream matches the subject of a request, which is in wire bytes. */
+    public static boolean overlaps(StreamConfig config, String subject) {
         return config.subjects().stream().anyMatch(own -> Subjects.overlap(Subjects.fromUtf8(own), subject));
     }
 

@@ -1,5 +1,6 @@
 package io.penstock.jetstream.api.cluster;
 
+import io.penstock.jetstream.api.catalog.RegionChecks;
 import io.penstock.jetstream.api.request.ResponseTypes;
 import io.penstock.jetstream.backup.RestoreTarget;
 import io.penstock.jetstream.cluster.meta.MetaMachine;
@@ -60,6 +61,10 @@ public final class ClusterCatalog implements StreamCatalog {
                 routing.asMetaLeaderWithAllNodes(call, ClusterChanges.CREATE, () -> changes.create(call, name));
             case "UPDATE" -> routing.asMetaLeader(call, ClusterChanges.UPDATE, () -> changes.update(call, name));
             case "DELETE" -> routing.asMetaLeader(call, ClusterChanges.DELETE, () -> changes.delete(call, name));
+            case "PROMOTE" ->
+                routing.asMetaLeader(call, ClusterChanges.UPDATE, () -> {
+                    throw RegionChecks.noPromotion();
+                });
             case "CANCEL_MOVE" ->
                 routing.asMetaLeader(call, ClusterChanges.CANCEL_MOVE, () -> changes.cancelMove(call, name));
             case "NAMES" -> routing.asMetaLeader(call, "stream_names_response", () -> lists.names(call));

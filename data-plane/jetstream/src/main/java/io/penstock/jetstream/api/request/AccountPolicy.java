@@ -1,6 +1,7 @@
 package io.penstock.jetstream.api.request;
 
 import io.penstock.jetstream.config.MetadataFlag;
+import io.penstock.jetstream.config.Promotion;
 import io.penstock.jetstream.config.ReplicaCount;
 import io.penstock.jetstream.host.ApiCall;
 import io.penstock.jetstream.host.HostedAccount;
@@ -17,7 +18,7 @@ public final class AccountPolicy {
      */
     public static StreamConfig create(HostedAccount account, StreamConfig existing, StreamConfig asked) {
         MetadataFlag.check(asked);
-        StreamConfig config = withReplicas(account, existing, asked);
+        StreamConfig config = withPromotion(account, existing, withReplicas(account, existing, asked), false);
         if (existing != null) {
             for (MetadataFlag flag : MetadataFlag.values()) {
                 config = flag.inherit(existing, config);
@@ -28,7 +29,24 @@ public final class AccountPolicy {
 
     public static StreamConfig update(ApiCall call, StreamConfig before, StreamConfig asked) {
         MetadataFlag.check(asked);
-        return DeletionProtection.keep(call, before, withReplicas(call.account(), before, asked));
+        StreamConfig config = DeletionProtection.keep(call, before, withReplicas(call.account(), before, asked));
+        return withPromotion(call.account(), before, config, Promotion.isMadeBy(before, asked));
+    }
+
+    /** Only the server sets a promotion, because it takes subjects away from a stream of another region. */
+    private static StreamConfig withPromotion(
+            HostedAccount account, StreamConfig existing, StreamConfig asked, boolean promotes) {
+        if (!account.context().spansRegions()) {
+            return asked;
+        }
+        if (!promotes) {
+            return (existing == null ? new Promotion(asked.name(), 0) : Promotion.of(existing)).setIn(asked);
+        }
+        String name = existing.mirror().name();
+        StreamConfig origin = account.context().remote().config(name);
+        return (origin == null ? new Promotion(name, 0) : Promotion.of(origin))
+                .next()
+                .setIn(asked);
     }
 
     private static StreamConfig withReplicas(HostedAccount account, StreamConfig existing, StreamConfig asked) {

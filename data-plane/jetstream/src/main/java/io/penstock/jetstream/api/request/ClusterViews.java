@@ -17,12 +17,14 @@ import java.util.List;
 public final class ClusterViews {
     private ClusterViews() {}
 
-    /** A group as this node sees it; null on a node alone. */
+    /** A group as this node sees it; null on a node alone without gateways. */
     public static ClusterInfo of(GroupContext group) {
-        if (!group.clustered()) {
+        if (!group.loopContext().distributed()) {
             return null;
         }
-        String cluster = group.options().clusterName();
+        String cluster = group.clustered()
+                ? group.options().clusterName()
+                : group.options().region();
         if (!(group.log() instanceof RaftGroup raft)) {
             return ClusterInfo.of(cluster, group.options().serverName());
         }

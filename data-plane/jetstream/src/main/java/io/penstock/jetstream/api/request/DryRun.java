@@ -22,7 +22,7 @@ public final class DryRun {
 
     private DryRun() {}
 
-    private static boolean asked(ApiCall call) {
+    public static boolean asked(ApiCall call) {
         return call.management() && call.subject().startsWith(PREFIX);
     }
 

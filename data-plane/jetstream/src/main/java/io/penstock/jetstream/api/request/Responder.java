@@ -121,10 +121,16 @@ public final class Responder {
     }
 
     private static void send(ApiCall call, ApiError error, byte[] headers, byte[] bytes) {
-        call.account().context().shared().countApi(error != null);
         if (call.reply() != null) {
             call.account().send(call.reply(), null, headers, bytes);
         }
+        if (call.answered() != null) {
+            call.answered().run();
+        }
+        if (call.isPart()) {
+            return;
+        }
+        call.account().context().shared().countApi(error != null);
         GroupHost host = call.account().host();
         host.options().latencies().apiRequest().record(host.loop().steady() - call.heard());
         call.account().advisories().audit(call.subject(), call.body(), call.origin(), bytes);

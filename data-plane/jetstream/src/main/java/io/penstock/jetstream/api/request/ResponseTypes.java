@@ -35,6 +35,7 @@ public final class ResponseTypes {
                                 : "stream_msg_get_response";
                     case "CREATE", "UPDATE", "NAMES", "LIST", "INFO", "DELETE", "PURGE", "SNAPSHOT", "RESTORE" ->
                         "stream_" + verb.toLowerCase(Locale.ROOT) + "_response";
+                    case "PROMOTE" -> "stream_update_response";
                     case "SUBJECTS" -> STREAM_SUBJECTS;
                     case "STATUS" -> STREAM_STATUS;
                     case "SCHEDULES" -> STREAM_SCHEDULES;

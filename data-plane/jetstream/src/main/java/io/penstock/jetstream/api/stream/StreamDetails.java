@@ -154,7 +154,8 @@ final class StreamDetails implements SlicedRequest.Work {
                 : Pages.page((int) Math.min(total, Integer.MAX_VALUE), offset, SUBJECTS_PAGE);
         Map<String, Long> someSubjects = subjects.isEmpty() ? null : Map.of();
         List<Long> someDeleted = deleted.isEmpty() ? null : List.of(0L);
-        return fields.setAll(JetStreamJson.tree(Views.info(group, stream, someSubjects, someDeleted)));
+        fields.setAll(JetStreamJson.tree(Views.info(group, stream, someSubjects, someDeleted)));
+        return call.account().context().remote().standing(stream.config()).addTo(fields);
     }
 
     private byte[] encode(ObjectNode fields) {

@@ -3,10 +3,14 @@ package io.penstock.jetstream.consumer.ack;
 import io.penstock.broker.internal.InboundMessage;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.internal.InternalClient.InternalHandler;
+import io.penstock.jetstream.account.AccountContext;
 import io.penstock.jetstream.account.Interest;
 import io.penstock.jetstream.account.Messages;
 import io.penstock.jetstream.consumer.context.ConsumerContext;
+import io.penstock.jetstream.state.consumer.ConsumerState;
 import io.penstock.protocol.Subjects;
+import io.penstock.storage.StorageException;
+import io.penstock.storage.StoredMessage;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -66,12 +70,37 @@ public final class AckInterest {
         byte[] body = Messages.payload(message);
         context.loop().execute(() -> {
             String consumer = Subjects.toUtf8(ack == null ? subject.split("\\.")[longForm ? 5 : 3] : ack.consumer());
-            if (!receiver.takes(consumer)) {
+            boolean shared = context.account().remote().hasSharedName(context.streamName());
+            if (receiver.takes(consumer)) {
+                if (ack != null && isOwn(consumer, ack, shared)) {
+                    receiver.acknowledge(consumer, ack, reply, body);
+                }
+            } else if (!shared) {
                 noResponders(subject, reply);
-            } else if (ack != null) {
-                receiver.acknowledge(consumer, ack, reply, body);
             }
         });
+    }
+
+    /**
+     * Streams of one name in two regions both hear every acknowledgement. The time in its subject shows whose message it
+     * means. That takes a read, so it is checked only while another region has, or may have, a stream of this name.
+     */
+    private boolean isOwn(String consumer, AckSubject ack, boolean shared) {
+        AccountContext account = context.account();
+        if (!shared && (account.node().regionsInSync() || !account.spansRegions())) {
+            return true;
+        }
+        ConsumerState state = context.machine().consumer(consumer);
+        if (state == null || ack.key(state) != ack.streamSequence()) {
+            return true;
+        }
+        try {
+            boolean cold = context.store().prefetch(ack.streamSequence()) != null;
+            StoredMessage message = cold && !shared ? null : context.store().load(ack.streamSequence());
+            return message == null ? !shared : ack.subject().startsWith(message.timestampNanos() + ".", ack.timeAt());
+        } catch (StorageException e) {
+            return !shared;
+        }
     }
 
     private void noResponders(String subject, String reply) {

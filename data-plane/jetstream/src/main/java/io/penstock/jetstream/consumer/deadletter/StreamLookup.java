@@ -1,10 +1,12 @@
 package io.penstock.jetstream.consumer.deadletter;
 
 import io.penstock.jetstream.account.AccountContext;
+import io.penstock.jetstream.account.RemoteStream;
 import io.penstock.jetstream.account.StreamDirectory;
 import io.penstock.jetstream.assignment.StreamAssignment;
 import io.penstock.jetstream.group.GroupContext;
 import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.List;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
@@ -12,6 +14,15 @@ import java.util.stream.StreamSupport;
 public record StreamLookup(GroupContext group, AccountContext account) {
     /** The stream that takes a subject, or null. */
     public StreamConfig taking(String subject) {
+        StreamConfig local = takingHere(subject);
+        if (local != null && account.remote().standing(local).successor() == null) {
+            return local;
+        }
+        StreamConfig remote = account.remote().taking(subject);
+        return remote == null ? local : remote;
+    }
+
+    private StreamConfig takingHere(String subject) {
         if (group.assignments() != null) {
             StreamAssignment found = group.assignments().taking(account.name(), subject);
             return found == null ? null : found.config();
@@ -23,12 +34,22 @@ public record StreamLookup(GroupContext group, AccountContext account) {
     }
 
     public boolean exists(String name) {
+        return existsHere(name) || account.remote().config(name) != null;
+    }
+
+    private boolean existsHere(String name) {
         return group.assignments() == null
                 ? account.shared().directory().get(name) != null
                 : group.assignments().get(account.name(), name) != null;
     }
 
     public Stream<StreamConfig> all() {
+        return Stream.concat(
+                allHere(),
+                account.remote().byName().stream().flatMap(List::stream).map(RemoteStream::config));
+    }
+
+    private Stream<StreamConfig> allHere() {
         return group.assignments() == null
                 ? account.shared().directory().entries().stream().map(StreamDirectory.Entry::config)
                 : StreamSupport.stream(

@@ -1,0 +1,46 @@
+package io.penstock.jetstream.account;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * How a stream of this region relates to the account's streams in other regions.
+ *
+ * @param subjects those of its subjects that no promoted mirror has taken over
+ * @param successor the promoted mirror that supersedes it, or null
+ */
+public record Standing(List<String> subjects, List<Conflict> conflicts, RemoteStream successor) {
+    /** What two streams have in common. */
+    public enum Kind {
+        NAME,
+        SUBJECTS
+    }
+
+    /** A stream of another region that was made while the regions could not check with each other. */
+    public record Conflict(String region, String stream, Kind kind) {}
+
+    public boolean sharesName() {
+        return conflicts.stream().anyMatch(conflict -> conflict.kind == Kind.NAME);
+    }
+
+    /** Whether no stream of another region affects it. */
+    boolean isClear() {
+        return conflicts.isEmpty() && successor == null;
+    }
+
+    /** Adds the fields that the API shows of it to a stream's info. */
+    public ObjectNode addTo(ObjectNode info) {
+        for (Conflict conflict : conflicts) {
+            info.withArrayProperty("conflicts")
+                    .addObject()
+                    .put("region", conflict.region)
+                    .put("stream", conflict.stream)
+                    .put("kind", conflict.kind.name().toLowerCase(Locale.ROOT));
+        }
+        if (successor != null) {
+            info.putObject("superseded_by").put("region", successor.region()).put("stream", successor.name());
+        }
+        return info;
+    }
+}

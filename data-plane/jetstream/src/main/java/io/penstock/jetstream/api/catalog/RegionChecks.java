@@ -1,0 +1,63 @@
+package io.penstock.jetstream.api.catalog;
+
+import io.penstock.jetstream.account.RemoteStreams;
+import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.JsException;
+import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** Holds a stream's configuration against the account's other regions. Each check throws a {@link JsException} to refuse. */
+public final class RegionChecks {
+    private RegionChecks() {}
+
+    /** @param before its configuration so far, null for a new one */
+    static void check(HostedAccount account, StreamConfig config, StreamConfig before) {
+        String own = account.host().options().region();
+        if (own.isEmpty()) {
+            return;
+        }
+        RemoteStreams remote = account.context().remote();
+        String placed = placedIn(config);
+        boolean elsewhere = !placed.isEmpty() && !placed.equals(own);
+        if (before == null) {
+            checkOpen(account, own);
+            if (elsewhere) {
+                throw noPeers("");
+            }
+            if (remote.config(config.name()) != null) {
+                throw JsError.STREAM_NAME_EXIST.raise();
+            }
+        } else if (elsewhere && !placed.equals(placedIn(before))) {
+            throw JsError.STREAM_INVALID_CONFIG.raise("stream configuration update can not move a stream from region \""
+                    + own + "\" to \"" + placed + "\": mirror it there and promote the mirror");
+        }
+        // A stream that has a conflict, or is superseded, can still be changed.
+        Set<String> had = new HashSet<>(before == null ? List.of() : before.subjects());
+        StreamAdmission.checkOverlap(config, subject -> !had.contains(subject) && remote.overlaps(config, subject));
+    }
+
+    /** The region that a configuration asks for; empty for any. */
+    public static String placedIn(StreamConfig config) {
+        return config.placement() == null ? "" : config.placement().cluster();
+    }
+
+    public static void checkOpen(HostedAccount account, String region) {
+        if (account.limits() != null && !account.limits().regions().allows(region)) {
+            throw noPeers(", the account is not open in region \"" + region + "\"");
+        }
+    }
+
+    /** For {@code STREAM.PROMOTE} in an account without other regions. */
+    public static JsException noPromotion() {
+        return JsError.STREAM_INVALID_CONFIG.raise(
+                "promotion is for mirrors of another region: update the stream without its mirror");
+    }
+
+    /** nats-server's error for a placement that no server fits. */
+    public static JsException noPeers(String why) {
+        return JsError.CLUSTER_NO_PEERS.raise("no suitable peers for placement" + why);
+    }
+}

@@ -1,0 +1,189 @@
+package io.penstock.jetstream.region;
+
+import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.loop.Slices;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads another region's {@link ChangeLog}, and knows whether that region answers. Owned by the control loop. */
+final class Follower {
+    private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
+
+    /** So long a request waits for another region's latest changes. */
+    static final long SYNC_NANOS = 1_000_000_000L;
+
+    private static final long READ_NANOS = 2_000_000_000L;
+
+    /** Silence is counted in ticks, so that a pause of this process does not count. */
+    private static final int MAX_SILENT_TICKS = 16;
+
+    private final String region;
+    private final RegionCopy copy;
+    private final RegionRpc rpc;
+    private final GroupLoop loop;
+    private ChangeLog.Position read = ChangeLog.Position.NONE;
+    private ChangeLog.Position head = ChangeLog.Position.NONE;
+
+    /** While the log is read from its start: the entries that it has not shown yet. */
+    private Set<Change.Key> unseen = new HashSet<>();
+
+    /** Those who wait for a read that begins after they asked, and those whose read is under way. */
+    private final List<Runnable> waiting = new ArrayList<>();
+
+    private final List<Runnable> served = new ArrayList<>();
+    private boolean reading;
+    private boolean connected;
+    private int silentTicks;
+    private boolean inSync;
+    private volatile boolean reachable;
+
+    Follower(String region, RegionCopy copy, RegionRpc rpc, GroupLoop loop) {
+        this.region = region;
+        this.copy = copy;
+        this.rpc = rpc;
+        this.loop = loop;
+    }
+
+    String region() {
+        return region;
+    }
+
+    RegionCopy copy() {
+        return copy;
+    }
+
+    /** Any thread. */
+    boolean reachable() {
+        return reachable;
+    }
+
+    /** Whether the region has answered every read since this node last had all of its log. */
+    boolean inSync() {
+        return inSync;
+    }
+
+    void connected(boolean now) {
+        silentTicks = now && !connected ? 0 : silentTicks;
+        connected = now;
+        review();
+    }
+
+    void tick() {
+        silentTicks = Math.min(MAX_SILENT_TICKS, silentTicks + 1);
+        review();
+    }
+
+    void heard(ChangeLog.Position end) {
+        head = end;
+        silentTicks = 0;
+        review();
+    }
+
+    private void review() {
+        boolean was = reachable;
+        reachable = connected && silentTicks < MAX_SILENT_TICKS;
+        if (was && !reachable) {
+            LOG.warn("JetStream of region {} is unreachable", region);
+            inSync = false;
+            // A promotion that was cut short must not keep its origin from taking publishes.
+            read = copy.dropClaims() ? ChangeLog.Position.NONE : read;
+        }
+        readOn();
+    }
+
+    /** Runs {@code done} once the copy has what the region had at this call, or that region has failed to answer. */
+    void sync(Runnable done) {
+        if (!reachable) {
+            done.run();
+            return;
+        }
+        boolean[] ended = {false};
+        Runnable once = () -> {
+            if (!ended[0]) {
+                ended[0] = true;
+                done.run();
+            }
+        };
+        GroupLoop.Timer timeout = loop.schedule(SYNC_NANOS, () -> {
+            inSync = false;
+            once.run();
+        });
+        waiting.add(() -> {
+            timeout.cancel();
+            once.run();
+        });
+        readOn();
+    }
+
+    private void readOn() {
+        boolean behind = head.epoch() != read.epoch() || head.sequence() > read.sequence();
+        if (!reading && (!waiting.isEmpty() || (reachable && (behind || !inSync)))) {
+            served.addAll(waiting);
+            waiting.clear();
+            readPage();
+        }
+    }
+
+    private void readPage() {
+        reading = true;
+        rpc.ask(region, Announcer.READ, read, ChangeLog.Page.class, READ_NANOS, page -> {
+            if (page == null) {
+                inSync = false;
+                // Unless somebody waits, the next tick tries again.
+                finish(false);
+            } else {
+                take(page);
+            }
+        });
+    }
+
+    private void take(ChangeLog.Page page) {
+        silentTicks = 0;
+        if (page.end().epoch() != read.epoch()) {
+            unseen = copy.keys();
+        }
+        for (Change change : page.changes()) {
+            unseen.remove(change.key());
+            copy.apply(change);
+        }
+        copy.flush();
+        read = page.end();
+        if (page.more()) {
+            readPage();
+            return;
+        }
+        Iterator<Change.Key> gone = unseen.iterator();
+        unseen = new HashSet<>();
+        Slices.forEach(loop, gone, key -> copy.apply(key.removed()), () -> {
+            copy.flush();
+            if (!inSync && reachable) {
+                LOG.info("JetStream has the streams of region {}", region);
+            }
+            inSync = reachable;
+            head = head.epoch() == read.epoch() ? head : read;
+            finish(true);
+        });
+    }
+
+    private void finish(boolean goOn) {
+        reading = false;
+        List<Runnable> done = List.copyOf(served);
+        served.clear();
+        done.forEach(Runnable::run);
+        if (goOn || !waiting.isEmpty()) {
+            readOn();
+        }
+    }
+
+    /** Drops all that is known of the region. If it returns, it is read again. */
+    void forget() {
+        read = ChangeLog.Position.NONE;
+        copy.keys().forEach(key -> copy.apply(key.removed()));
+        copy.flush();
+    }
+}

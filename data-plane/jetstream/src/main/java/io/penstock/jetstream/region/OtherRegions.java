@@ -1,0 +1,156 @@
+package io.penstock.jetstream.region;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.broker.region.RegionView;
+import io.penstock.jetstream.account.RemoteStreams;
+import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.host.GroupHosts;
+import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.host.OwnStreams;
+import io.penstock.jetstream.loop.Countdown;
+import io.penstock.protocol.jetstream.JetStreamJson;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The regions that this node knows besides its own, from its gateways or from before its restart. Owned by the control loop. */
+final class OtherRegions {
+    private static final Logger LOG = LoggerFactory.getLogger(OtherRegions.class);
+
+    /** The operator's request to drop what is known of a region that will not return. */
+    record Forget(String region) {}
+
+    private final GroupHosts hosts;
+    private final GroupHost control;
+    private final OwnStreams own;
+    private final RegionView view;
+    private final RegionRpc rpc;
+    private final RegionFile file;
+    private final Map<String, Follower> followers = new ConcurrentSkipListMap<>();
+    private boolean unsaved;
+    private boolean saving;
+
+    OtherRegions(GroupHosts hosts, OwnStreams own, RegionView view, RegionRpc rpc, RegionFile file) {
+        this.hosts = hosts;
+        this.control = hosts.control();
+        this.own = own;
+        this.view = view;
+        this.rpc = rpc;
+        this.file = file;
+    }
+
+    /** @param saved the entries by region, from the file */
+    void start(Map<String, List<Change>> saved) {
+        saved.forEach((region, entries) -> {
+            if (!region.equals(control.options().region())) {
+                entries.forEach(follower(region).copy()::apply);
+            }
+        });
+        rpc.listen(Announcer.HEAD, Announcer.Head.class, (head, _) -> {
+            if (!head.region().equals(control.options().region())) {
+                look();
+                Follower follower = followers.get(head.region());
+                if (follower != null) {
+                    follower.heard(head.end());
+                }
+            }
+        });
+        rpc.listen("FORGET", Forget.class, this::forget);
+        look();
+    }
+
+    private Follower follower(String region) {
+        return followers.computeIfAbsent(
+                region, _ -> new Follower(region, new RegionCopy(region, hosts, own), rpc, control.loop()));
+    }
+
+    private void look() {
+        Map<String, Boolean> gateways = view.others();
+        gateways.keySet().forEach(this::follower);
+        followers.forEach((region, follower) -> follower.connected(gateways.getOrDefault(region, false)));
+        hosts.accounts().regionsInSync(followers.values().stream().allMatch(Follower::inSync));
+    }
+
+    void tick() {
+        followers.values().forEach(Follower::tick);
+        look();
+    }
+
+    private void forget(Forget request, Consumer<Object> reply) {
+        Follower follower = request.region() == null ? null : followers.get(request.region());
+        ObjectNode answer =
+                JetStreamJson.object().put("server", control.options().serverName());
+        if (follower == null || follower.reachable()) {
+            reply.accept(answer.put("error", follower == null ? "unknown region" : "the region is reachable"));
+            return;
+        }
+        follower.forget();
+        followers.remove(follower.region());
+        unsaved = true;
+        LOG.warn("forgot the streams of region {}", follower.region());
+        reply.accept(answer.put("success", true));
+    }
+
+    /** Writes the file in the background, if streams have changed. */
+    void save() {
+        followers.values().forEach(follower -> unsaved |= follower.copy().takeUnsaved());
+        if (!unsaved || saving) {
+            return;
+        }
+        unsaved = false;
+        saving = true;
+        Supplier<Void> write = () -> {
+            Map<String, List<Change>> entries = new TreeMap<>();
+            followers.forEach(
+                    (region, follower) -> entries.put(region, follower.copy().lasting()));
+            file.save(entries);
+            return null;
+        };
+        control.context().background(write, (_, failure) -> {
+            saving = false;
+            if (failure != null) {
+                unsaved = true;
+                LOG.warn("saving the streams of other regions failed, it is tried again: {}", failure.getMessage());
+            }
+        });
+    }
+
+    /** Sorted. */
+    Set<String> names() {
+        return followers.keySet();
+    }
+
+    /** Any thread. */
+    boolean reachable(String region) {
+        Follower follower = followers.get(region);
+        return follower != null && follower.reachable();
+    }
+
+    boolean inSync(String region) {
+        Follower follower = followers.get(region);
+        return follower != null && follower.inSync();
+    }
+
+    /** The regions in which an account has streams or may make some. */
+    List<String> of(HostedAccount account) {
+        JetStreamLimits limits = account.limits();
+        RemoteStreams remote = account.context().remote();
+        return names().stream()
+                .filter(region -> limits == null || limits.regions().allows(region) || remote.hasStreamsIn(region))
+                .toList();
+    }
+
+    /** As {@link Follower#sync}, for all regions of an account. {@code done} may run before this returns. */
+    void sync(HostedAccount account, Runnable done) {
+        Countdown all = new Countdown(done);
+        of(account).forEach(region -> followers.get(region).sync(all.part()));
+        all.start();
+    }
+}

@@ -1,0 +1,83 @@
+package io.penstock.jetstream.region;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.penstock.jetstream.account.RemoteStreams;
+import io.penstock.jetstream.api.request.Calls;
+import io.penstock.jetstream.config.Promotion;
+import io.penstock.jetstream.host.ApiCall;
+import io.penstock.protocol.Subjects;
+import io.penstock.protocol.jetstream.InvalidJsonException;
+import io.penstock.protocol.jetstream.JetStreamJson;
+import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.List;
+
+/** Turns {@code STREAM.PROMOTE} into the update that it stands for. */
+final class PromoteRequest {
+    /** @param subjects in place of the origin's; may be absent */
+    record Body(@JsonProperty("subjects") List<String> subjects) {}
+
+    private PromoteRequest() {}
+
+    static ApiCall asUpdate(ApiCall call, StreamConfig stream, RemoteStreams remote) {
+        List<String> subjects;
+        try {
+            subjects = Calls.isBlank(call.body())
+                    ? null
+                    : JetStreamJson.read(call.body(), Body.class, true).subjects();
+        } catch (InvalidJsonException e) {
+            throw JsError.INVALID_JSON.raise(e.getMessage());
+        }
+        StreamConfig config = promoted(stream, subjects == null ? List.of() : subjects, remote);
+        String subject = "$JS.API.STREAM.UPDATE." + Subjects.fromUtf8(stream.name());
+        return new ApiCall(
+                call.account(),
+                subject,
+                call.reply(),
+                call.headers(),
+                JetStreamJson.write(config),
+                call.origin(),
+                call.heard());
+    }
+
+    private static StreamConfig promoted(StreamConfig stream, List<String> subjects, RemoteStreams remote) {
+        if (stream.mirror() == null) {
+            if (Promotion.of(stream).count() == 0) {
+                throw JsError.STREAM_INVALID_CONFIG.raise("only a mirror can be promoted");
+            }
+            return stream;
+        }
+        StreamConfig origin = stream.mirror().external() == null
+                ? remote.config(stream.mirror().name())
+                : null;
+        if (subjects.isEmpty() && (origin == null || origin.subjects().isEmpty())) {
+            throw JsError.STREAM_INVALID_CONFIG.raise(
+                    "the origin is not a stream with subjects in another region: name the subjects in the request");
+        }
+        StreamConfig.Builder config = stream.toBuilder().mirror(null).mirrorDirect(false);
+        config.subjects(subjects.isEmpty() ? origin.subjects() : subjects);
+        if (origin != null) {
+            takeOver(stream, origin, config);
+        }
+        return config.build();
+    }
+
+    /** What the origin's publishers rely on. Limits, retention, storage and placement stay the mirror's. */
+    private static void takeOver(StreamConfig mirror, StreamConfig origin, StreamConfig.Builder config) {
+        if (origin.allowMsgCounter()) {
+            throw JsError.STREAM_INVALID_CONFIG.raise("a mirror of a counter stream can not be promoted");
+        }
+        long window = mirror.duplicateWindow() > 0 ? mirror.duplicateWindow() : origin.duplicateWindow();
+        config.duplicateWindow(mirror.maxAge() > 0 ? Math.min(window, mirror.maxAge()) : window)
+                .noAck(origin.noAck())
+                .subjectTransform(origin.subjectTransform())
+                .republish(mirror.republish() == null ? origin.republish() : mirror.republish())
+                .allowDirect(mirror.allowDirect() || origin.allowDirect())
+                .allowRollupHdrs(mirror.allowRollupHdrs() || (origin.allowRollupHdrs() && !mirror.denyPurge()))
+                .allowMsgTtl(mirror.allowMsgTtl() || origin.allowMsgTtl())
+                .subjectDeleteMarkerTtl(origin.subjectDeleteMarkerTtl())
+                .allowAtomic(origin.allowAtomic())
+                .allowBatched(origin.allowBatched())
+                .allowMsgSchedules(origin.allowMsgSchedules());
+    }
+}

@@ -1,0 +1,232 @@
+package io.penstock.jetstream.region;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.penstock.broker.Management;
+import io.penstock.broker.internal.InboundMessage;
+import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.internal.MessageOrigin;
+import io.penstock.broker.internal.PublishRights;
+import io.penstock.consensus.GroupLoop;
+import io.penstock.jetstream.account.Advisories;
+import io.penstock.jetstream.account.Messages;
+import io.penstock.jetstream.account.StreamDirectory;
+import io.penstock.jetstream.api.request.Responder;
+import io.penstock.jetstream.api.request.ResponseTypes;
+import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.host.ApiSubjects;
+import io.penstock.jetstream.host.CallScope;
+import io.penstock.jetstream.host.GroupHost;
+import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.state.header.Headers;
+import io.penstock.protocol.Subjects;
+import io.penstock.protocol.binary.ByteReader;
+import io.penstock.protocol.binary.ByteWriter;
+import io.penstock.protocol.jetstream.ApiError;
+import io.penstock.protocol.jetstream.JetStreamJson;
+import io.penstock.protocol.jetstream.JsError;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * Carries requests of the API to the nodes of one region, with their sender. Owned by the control loop.
+ *
+ * <p>They travel in the tenant's account, so they share its bounds on a gateway. Their reply subject is reserved for
+ * management, so no client can see or forge one. The answer goes straight to the client.
+ */
+final class RegionCalls {
+    private static final String API = "$JS.API.";
+    private static final String CALL = "$JS.REGION.CALL.";
+    private static final String INBOX = Management.INBOX_PREFIX + "regions.";
+    private static final String SEAL = INBOX + "call";
+    private static final String QUEUE = "_sys_";
+
+    /** What a region is asked. */
+    record Request(String subject, String reply, byte[] headers, byte[] body, MessageOrigin origin) {
+        static Request of(ApiCall call) {
+            return new Request(call.subject(), call.reply(), call.headers(), call.body(), call.origin());
+        }
+
+        private byte[] encode() {
+            return new ByteWriter(256 + body.length)
+                    .latin(subject)
+                    .latin(reply == null ? "" : reply)
+                    .block(headers)
+                    .block(body)
+                    .block(origin == null ? Headers.NONE : JetStreamJson.write(origin))
+                    .toBytes();
+        }
+
+        private static Request decode(byte[] bytes) {
+            ByteReader in = new ByteReader(bytes);
+            String subject = in.latin();
+            String reply = in.latin();
+            byte[] headers = in.block();
+            byte[] body = in.block();
+            byte[] origin = in.block();
+            return new Request(
+                    subject,
+                    reply.isEmpty() ? null : reply,
+                    headers,
+                    body,
+                    origin.length == 0 ? null : JetStreamJson.readOwn(origin, MessageOrigin.class));
+        }
+    }
+
+    private final GroupHost control;
+    private final OtherRegions others;
+    private final String own;
+
+    /** By account, then by region; under the empty name the one that hears calls. */
+    private final Map<String, Map<String, InternalClient.InternalSubscription>> subscriptions = new HashMap<>();
+
+    RegionCalls(GroupHost control, OtherRegions others) {
+        this.control = control;
+        this.others = others;
+        this.own = control.options().region();
+    }
+
+    // --- hearing --------------------------------------------------------------------------------------------------
+
+    /** Brings an account's subscriptions in line with its rights and the known regions. */
+    void subscribe(HostedAccount account) {
+        InternalClient client = account.client();
+        if (client == null || !account.context().spansRegions()) {
+            unsubscribe(account.name());
+            return;
+        }
+        Map<String, InternalClient.InternalSubscription> open =
+                subscriptions.computeIfAbsent(account.name(), _ -> new HashMap<>());
+        open.computeIfAbsent(
+                "", _ -> client.subscribe(CALL + Subjects.fromUtf8(own), message -> receive(account, message)));
+        Stream.concat(Stream.of(own), others.names().stream()).forEach(region -> {
+            String prefix = "$JS.region-" + Subjects.fromUtf8(region) + ".API.";
+            InternalClient.InternalHandler handler =
+                    message -> addressed(client, region, API + message.subject().substring(prefix.length()), message);
+            open.computeIfAbsent(region, _ -> client.subscribeQueue(prefix + ">", QUEUE, handler));
+        });
+    }
+
+    private void unsubscribe(String account) {
+        Map<String, InternalClient.InternalSubscription> open = subscriptions.remove(account);
+        if (open != null) {
+            open.values().forEach(InternalClient.InternalSubscription::close);
+        }
+    }
+
+    boolean isSubscribed(String account) {
+        return subscriptions.containsKey(account);
+    }
+
+    void close() {
+        List.copyOf(subscriptions.keySet()).forEach(this::unsubscribe);
+    }
+
+    /** On the sender's event loop. */
+    private void receive(HostedAccount account, InboundMessage message) {
+        if (!SEAL.equals(message.reply())) {
+            return;
+        }
+        Request request = Request.decode(Messages.payload(message));
+        long heard = control.loop().steady();
+        ApiCall call = new ApiCall(
+                account,
+                request.subject,
+                request.reply,
+                request.headers,
+                request.body,
+                request.origin,
+                heard,
+                CallScope.REGION,
+                null);
+        if (call.isPart()) {
+            // The account's queue may be paused by requests that wait for a part from the asker's region.
+            control.execute(() -> account.requests().answer(call));
+        } else if (ApiSubjects.asksForMessages(call.subject())) {
+            toLeader(call);
+        } else {
+            account.requests().submit(call);
+        }
+    }
+
+    private void toLeader(ApiCall call) {
+        String token = ApiSubjects.stream(call.subject());
+        StreamDirectory directory = call.account().context().shared().directory();
+        StreamDirectory.Entry stream = token == null ? null : directory.get(Subjects.toUtf8(token));
+        if (stream != null) {
+            call.continueOn(
+                    control.hosts().byIndex(stream.loop()),
+                    moved -> moved.account().requests().submit(moved));
+        }
+    }
+
+    /** A client asks one region by its prefix; on its event loop. The prefix does not get it around a denied subject. */
+    private void addressed(InternalClient client, String region, String subject, InboundMessage message) {
+        MessageOrigin origin = message.origin();
+        boolean allowed = !subject.startsWith("$", API.length())
+                && new PublishRights(false, List.of(), origin.rights().deny()).allows(subject);
+        Request request =
+                new Request(subject, message.reply(), Messages.headers(message), Messages.payload(message), origin);
+        boolean sent =
+                allowed && reachable(region) && client.publish(call(region), SEAL, Headers.NONE, request.encode());
+        if (!sent && request.reply != null) {
+            if (!allowed || ApiSubjects.asksForMessages(subject)) {
+                client.noResponders(message.subject(), request.reply);
+            } else {
+                String type = ResponseTypes.of(subject.split("\\.", -1));
+                client.publish(request.reply, null, Headers.NONE, Responder.error(type, unreachable(region)));
+            }
+        }
+        client.flush();
+    }
+
+    // --- asking ---------------------------------------------------------------------------------------------------
+
+    static ApiError unreachable(String region) {
+        return JsError.STREAM_OFFLINE_REASON.of("region \"" + region + "\" is unreachable");
+    }
+
+    private boolean reachable(String region) {
+        return region.equals(own) || others.reachable(region);
+    }
+
+    private static String call(String region) {
+        return CALL + Subjects.fromUtf8(region);
+    }
+
+    /** Whether a node of the region hears the account's calls. */
+    boolean isHeard(HostedAccount account, String region) {
+        return account.context().hasInterest(call(region));
+    }
+
+    /** Answers false when the region cannot be reached. */
+    boolean send(HostedAccount account, String region, Request request) {
+        return reachable(region) && account.send(call(region), SEAL, Headers.NONE, request.encode());
+    }
+
+    /** Has another region answer the client, or tells the client why it cannot. */
+    void forward(ApiCall call, String type, String region) {
+        if (!send(call.account(), region, Request.of(call))) {
+            Responder.error(call, type, unreachable(region));
+        }
+    }
+
+    /** Asks a region, which may be this one, for its part of an answer. {@code done} gets null without one. */
+    void ask(HostedAccount account, String region, Request request, long timeoutNanos, Consumer<ObjectNode> done) {
+        CompletableFuture<byte[]> answer = new CompletableFuture<>();
+        String inbox = INBOX + Advisories.id(control.random());
+        InternalClient.InternalSubscription subscription =
+                account.client().subscribe(inbox, message -> answer.complete(Messages.payload(message)));
+        boolean sent = send(account, region, new Request(request.subject, inbox, request.headers, request.body, null));
+        GroupLoop.Timer timeout = control.loop().schedule(sent ? timeoutNanos : 0, () -> answer.complete(Headers.NONE));
+        var _ = answer.thenAccept(body -> control.execute(() -> {
+            timeout.cancel();
+            subscription.close();
+            ObjectNode fields = body.length == 0 ? null : JetStreamJson.readOwn(body, ObjectNode.class);
+            done.accept(fields == null || fields.has("error") ? null : fields.without("type"));
+        }));
+    }
+}

@@ -1,0 +1,293 @@
+package io.penstock.jetstream.region;
+
+import com.fasterxml.jackson.annotation.JsonProperty;
+import io.penstock.broker.internal.OpenRegions;
+import io.penstock.jetstream.account.RemoteStream;
+import io.penstock.jetstream.account.RemoteStreams;
+import io.penstock.jetstream.account.SubjectTree;
+import io.penstock.jetstream.api.catalog.RegionChecks;
+import io.penstock.jetstream.api.catalog.StreamAdmission;
+import io.penstock.jetstream.api.request.DryRun;
+import io.penstock.jetstream.api.request.RequestBodies;
+import io.penstock.jetstream.config.Promotion;
+import io.penstock.jetstream.host.ApiCall;
+import io.penstock.jetstream.host.CallScope;
+import io.penstock.jetstream.host.HostedAccount;
+import io.penstock.jetstream.host.OwnStreams;
+import io.penstock.protocol.jetstream.InvalidJsonException;
+import io.penstock.protocol.jetstream.JetStreamJson;
+import io.penstock.protocol.jetstream.JsError;
+import io.penstock.protocol.jetstream.JsException;
+import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * Creates and updates streams so that connected regions never make a conflict. Owned by the control loop.
+ *
+ * <p>A region first claims the name and the subjects, then reads the others' streams and claims. Of two regions that do so
+ * at once, at least one sees the other. The region with the later name then steps back.
+ */
+final class RegionChanges {
+    static final String LOAD = "LOAD";
+
+    private static final long RETRY_NANOS = 25_000_000L;
+
+    /** So long a request waits for another region's claim to end, or for a region to load its account. */
+    private static final long MAX_WAIT_NANOS = 3_000_000_000L;
+
+    private record Restore(@JsonProperty("config") StreamConfig config) {}
+
+    private final String region;
+    private final OwnStreams own;
+    private final OtherRegions others;
+    private final RegionCalls calls;
+    private final RegionRpc rpc;
+    private final Announcer announcer;
+
+    RegionChanges(
+            String region, OwnStreams own, OtherRegions others, RegionCalls calls, RegionRpc rpc, Announcer announcer) {
+        this.region = region;
+        this.own = own;
+        this.others = others;
+        this.calls = calls;
+        this.rpc = rpc;
+        this.announcer = announcer;
+    }
+
+    /** Ends the request if another region has a stream of this name. */
+    boolean forwardToHolder(PendingCall pending, String name) {
+        List<RemoteStream> named = pending.account().context().remote().named(name);
+        if (named.size() > 1) {
+            String regions = named.stream().map(RemoteStream::region).collect(Collectors.joining(" and "));
+            throw JsError.STREAM_GENERAL_ERROR.raise("the regions " + regions + " each have a stream of this name:"
+                    + " ask one of them with the API prefix $JS.region-<name>.API");
+        }
+        if (!named.isEmpty()) {
+            pending.end();
+            calls.forward(pending.call(), pending.type(), named.getFirst().region());
+        }
+        return !named.isEmpty();
+    }
+
+    // --- create and restore ---------------------------------------------------------------------------------------
+
+    void create(PendingCall pending, String name, boolean restores) {
+        StreamConfig config = read(pending.call(), name, restores);
+        if (config == null) {
+            pending.answerHere();
+            return;
+        }
+        String target = target(pending, config);
+        BooleanSupplier taken = () -> isTaken(pending, name);
+        if (target.equals(region)) {
+            claim(pending, config, taken, pending::answerHere);
+        } else {
+            others.sync(pending.account(), pending.then(() -> {
+                if (!taken.getAsBoolean()) {
+                    createIn(pending, target);
+                }
+            }));
+        }
+    }
+
+    /** What a request asks for, with the default subject; null when the catalog is going to refuse it. */
+    private static StreamConfig read(ApiCall call, String name, boolean restores) {
+        try {
+            StreamConfig config = restores
+                    ? JetStreamJson.read(call.body(), Restore.class, false).config()
+                    : StreamAdmission.readCreate(call, name).config();
+            if (config == null) {
+                return null;
+            }
+            boolean named = config.subjects().isEmpty()
+                    && config.mirror() == null
+                    && config.sources().isEmpty();
+            StreamConfig claimed = config.toBuilder()
+                    .name(name)
+                    .subjects(named ? List.of(name) : config.subjects())
+                    .build();
+            return new Promotion(name, 0).setIn(claimed);
+        } catch (InvalidJsonException | JsException e) {
+            return null;
+        }
+    }
+
+    private String target(PendingCall pending, StreamConfig config) {
+        String placed = RegionChecks.placedIn(config);
+        if (!placed.isEmpty()) {
+            if (!placed.equals(region) && !others.names().contains(placed)) {
+                throw RegionChecks.noPeers("");
+            }
+            RegionChecks.checkOpen(pending.account(), placed);
+            return placed;
+        }
+        OpenRegions open = pending.account().limits().regions();
+        boolean stays = open.allows(region) || pending.call().scope() != CallScope.ACCOUNT;
+        return stays
+                ? region
+                : others.names().stream().filter(open::allows).findFirst().orElse(region);
+    }
+
+    /** The region that has the name answers a client, so that repeating a create works from anywhere. */
+    private boolean isTaken(PendingCall pending, String name) {
+        if (own.get(pending.account().name(), name) != null) {
+            pending.answerHere();
+            return true;
+        }
+        if (pending.call().scope() == CallScope.ACCOUNT) {
+            return forwardToHolder(pending, name);
+        }
+        for (RemoteStream stream : pending.account().context().remote().named(name)) {
+            if (!others.reachable(stream.region())) {
+                throw new JsException(RegionCalls.unreachable(stream.region()));
+            }
+        }
+        return false;
+    }
+
+    /** A region hears an account's requests only once it has loaded the account. */
+    private void createIn(PendingCall pending, String target) {
+        if (!others.reachable(target)) {
+            throw unreachable(target);
+        }
+        rpc.ask(
+                target,
+                LOAD,
+                pending.account().name(),
+                Boolean.class,
+                MAX_WAIT_NANOS,
+                loaded -> pending.run(() -> {
+                    if (loaded == null) {
+                        throw unreachable(target);
+                    }
+                    if (!loaded) {
+                        throw RegionChecks.noPeers(", the account has no JetStream in region \"" + target + "\"");
+                    }
+                    forwardOnceHeard(pending, target);
+                }));
+    }
+
+    private void forwardOnceHeard(PendingCall pending, String target) {
+        if (calls.isHeard(pending.account(), target) || pending.waitedNanos() > MAX_WAIT_NANOS) {
+            pending.end();
+            calls.forward(pending.call(), pending.type(), target);
+        } else {
+            pending.later(RETRY_NANOS, () -> forwardOnceHeard(pending, target));
+        }
+    }
+
+    private static JsException unreachable(String target) {
+        return RegionChecks.noPeers(", region \"" + target + "\" is unreachable");
+    }
+
+    // --- update and promote ---------------------------------------------------------------------------------------
+
+    /** @param update the pending request, or the update that it stands for */
+    void update(PendingCall pending, ApiCall update, String name) {
+        StreamConfig before = own.get(pending.account().name(), name);
+        StreamConfig config = updated(update, before);
+        Runnable proceed = () -> pending.answerHere(update);
+        if (config == null || new HashSet<>(before.subjects()).containsAll(config.subjects())) {
+            proceed.run();
+        } else if (Promotion.isMadeBy(before, config) && !DryRun.asked(update)) {
+            claim(pending, config, () -> false, () -> new Handover(pending, before, others, calls, proceed).begin());
+        } else {
+            claim(pending, config, () -> false, proceed);
+        }
+    }
+
+    /** Null when the catalog is going to refuse the update. */
+    private static StreamConfig updated(ApiCall update, StreamConfig before) {
+        try {
+            boolean strict = update.account().host().options().strict();
+            return StreamAdmission.forUpdate(update, before, RequestBodies.update(update, before.name(), strict));
+        } catch (InvalidJsonException | JsException e) {
+            return null;
+        }
+    }
+
+    void promote(PendingCall pending, String name) {
+        StreamConfig mirror = existing(pending, name);
+        Runnable proceed = () -> {
+            RemoteStreams remote = pending.account().context().remote();
+            update(pending, PromoteRequest.asUpdate(pending.call(), existing(pending, name), remote), name);
+        };
+        if (mirror.mirror() != null
+                && pending.account().context().remote().config(mirror.mirror().name()) == null) {
+            others.sync(pending.account(), pending.then(proceed));
+        } else {
+            proceed.run();
+        }
+    }
+
+    private StreamConfig existing(PendingCall pending, String name) {
+        StreamConfig config = own.get(pending.account().name(), name);
+        if (config == null) {
+            throw JsError.STREAM_NOT_FOUND.raise();
+        }
+        return config;
+    }
+
+    // --- claims ---------------------------------------------------------------------------------------------------
+
+    /**
+     * Goes on once no other region claims the name or the subjects. The catalog checks those that are in use.
+     *
+     * @param ended asked after each read of the other regions: whether it has ended the request
+     */
+    private void claim(PendingCall pending, StreamConfig config, BooleanSupplier ended, Runnable proceed) {
+        if (!pending.holdsClaim() && !DryRun.asked(pending.call())) {
+            pending.hold(announcer.claim(pending.account().name(), config));
+        }
+        others.sync(pending.account(), pending.then(() -> {
+            if (ended.getAsBoolean()) {
+                return;
+            }
+            String rival = rival(pending.account(), config);
+            if (rival == null) {
+                proceed.run();
+                return;
+            }
+            if (pending.waitedNanos() > MAX_WAIT_NANOS) {
+                throw JsError.CLUSTER_NOT_AVAIL.raise();
+            }
+            boolean stepsBack = rival.compareTo(region) < 0;
+            if (stepsBack) {
+                pending.hold(null);
+            }
+            pending.later(RETRY_NANOS, () -> afterRival(pending, config, ended, proceed));
+        }));
+    }
+
+    /** A region that has stepped back claims again only when the earlier region's claim has ended. */
+    private void afterRival(PendingCall pending, StreamConfig config, BooleanSupplier ended, Runnable proceed) {
+        if (pending.holdsClaim()
+                || rival(pending.account(), config) == null
+                || pending.waitedNanos() > MAX_WAIT_NANOS) {
+            claim(pending, config, ended, proceed);
+        } else {
+            pending.later(RETRY_NANOS, () -> afterRival(pending, config, ended, proceed));
+        }
+    }
+
+    /** The first region, by name, that answers and has a claim that collides with this one; or null. */
+    private String rival(HostedAccount account, StreamConfig config) {
+        List<RemoteStream> claims = account.context().remote().claims();
+        if (claims.isEmpty()) {
+            return null;
+        }
+        SubjectTree subjects = new SubjectTree();
+        config.subjects().forEach(subject -> subjects.add(subject, config.name()));
+        return claims.stream()
+                .filter(claim -> others.inSync(claim.region()))
+                .filter(claim -> claim.name().equals(config.name())
+                        || claim.config().subjects().stream().anyMatch(subject -> subjects.overlaps(subject, null)))
+                .map(RemoteStream::region)
+                .min(Comparator.naturalOrder())
+                .orElse(null);
+    }
+}

@@ -1,0 +1,105 @@
+package io.penstock.jetstream.region;
+
+import io.penstock.jetstream.account.Account;
+import io.penstock.jetstream.account.RemoteStreams;
+import io.penstock.jetstream.config.Promotion;
+import io.penstock.jetstream.host.GroupHosts;
+import io.penstock.jetstream.host.OwnStreams;
+import io.penstock.protocol.jetstream.StreamConfig;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * This node's copy of another region's entries. It passes them on to the accounts, which are charged for them. Owned by the
+ * control loop.
+ */
+final class RegionCopy {
+    private final String region;
+    private final GroupHosts hosts;
+    private final OwnStreams own;
+
+    /** The thread that saves them reads this too. */
+    private final Map<Change.Key, Change> entries = new ConcurrentHashMap<>();
+
+    /** Accounts whose streams in this node's region may be affected by the changes since the last {@link #flush}. */
+    private final Set<String> affected = new TreeSet<>();
+
+    private boolean unsaved;
+
+    RegionCopy(String region, GroupHosts hosts, OwnStreams own) {
+        this.region = region;
+        this.hosts = hosts;
+        this.own = own;
+    }
+
+    void apply(Change change) {
+        Change before = change.removes() ? entries.remove(change.key()) : entries.put(change.key(), change);
+        if (before == null ? change.removes() : before.equals(change)) {
+            return;
+        }
+        Account account = hosts.accounts().get(change.account());
+        account.memory().charge(change.memoryBytes() - (before == null ? 0 : before.memoryBytes()));
+        RemoteStreams remote = account.remoteToChange();
+        StreamConfig old = before == null ? null : before.config();
+        switch (change.kind()) {
+            case STREAM -> remote.set(region, change.name(), change.config());
+            case CLAIM -> remote.claim(region, old, change.config());
+            case USAGE -> remote.report(region, change.removes() ? Map.of() : change.usage());
+        }
+        unsaved |= change.kind() == Change.Kind.STREAM;
+        if (affects(change.account(), old) || affects(change.account(), change.config())) {
+            affected.add(change.account());
+        }
+    }
+
+    private boolean affects(String account, StreamConfig remote) {
+        return remote != null
+                && (Promotion.of(remote).count() > 0
+                        || own.get(account, remote.name()) != null
+                        || remote.subjects().stream()
+                                .anyMatch(subject -> hosts.catalog().streamFor(account, subject) != null));
+    }
+
+    /** Has the affected streams look at the other regions again. */
+    void flush() {
+        for (String account : affected) {
+            hosts.withAccount(account)
+                    .forEach(host ->
+                            host.execute(() -> host.account(account).streams().regionsChanged()));
+        }
+        affected.clear();
+    }
+
+    /** A copy. */
+    Set<Change.Key> keys() {
+        return new HashSet<>(entries.keySet());
+    }
+
+    /** Removes the claims; answers whether there were any. */
+    boolean dropClaims() {
+        List<Change.Key> claims = entries.keySet().stream()
+                .filter(key -> key.kind() == Change.Kind.CLAIM)
+                .toList();
+        claims.forEach(key -> apply(key.removed()));
+        flush();
+        return !claims.isEmpty();
+    }
+
+    /** Whether streams have changed since the last call. */
+    boolean takeUnsaved() {
+        boolean was = unsaved;
+        unsaved = false;
+        return was;
+    }
+
+    /** What is worth keeping across a restart. Any thread. */
+    List<Change> lasting() {
+        return entries.values().stream()
+                .filter(change -> change.kind() != Change.Kind.CLAIM)
+                .toList();
+    }
+}
