@@ -36,9 +36,8 @@ public final class AccountDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(AccountDirectory.class);
 
     /** The claim tag of an account of which nothing crosses a gateway. */
-    private static final String REGION_LOCAL = "penstock-region-local";
-
     private final AccountRegistry registry;
+
     private final AccountResolver resolver;
     private final TrustChain trust;
     private final Sharing sharing;
@@ -289,7 +288,6 @@ public final class AccountDirectory {
         // Before anything can be bound to the account by the new claims, its limits must stand.
         account.setPublicName(claims.registered().name());
         // First, so that clients hear the reason and not that a limit of zero connections is reached.
-        account.setRegionLocal(claims.tags().contains(REGION_LOCAL));
         account.restrict(account.isSystem() ? Restriction.NONE : Restriction.of(claims.tags()));
         account.updateLimits(ClaimsToAccount.limits(claims, account.isSystem() ? RateLimits.NONE : rates));
         account.updateMappings(mappings);

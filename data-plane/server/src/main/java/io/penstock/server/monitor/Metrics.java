@@ -28,6 +28,7 @@ final class Metrics {
     static String of(Source source) {
         Metrics metrics = new Metrics(source);
         metrics.server();
+        GatewayMetrics.write(metrics.scrape, source.broker().regions());
         source.broker().accounts().accounts().forEach(metrics::account);
         JetStreamSource jetStream = source.jetStream();
         if (jetStream != null) {
