@@ -180,6 +180,7 @@ public final class Main implements Callable<Integer> {
             } else {
                 setup = new LinkSetup(to.leaf(target, originAccount), old, local, folder);
                 report.list("Link", setup.steps());
+                obstacles.addAll(setup.obstacles());
             }
             report.list("Obstacles", obstacles);
             if (dryRun || !obstacles.isEmpty()) {

@@ -287,6 +287,7 @@ class MoveInWireTest {
     @Test
     void movesBucketsAndEveryKindOfStreamAsTheyAreAtTheCutOver() throws Exception {
         start("kinds", "domain: old");
+        assertThat(succeed()).contains("The origin is linked to the target");
         origin.nats()
                 .keyValueManagement()
                 .create(KeyValueConfiguration.builder().name("prices").build());

@@ -52,17 +52,19 @@ class LeafClusterWireTest {
         List<Connection> clients = new ArrayList<>();
         for (int i = 0; i < 2; i++) {
             String address = "127.0.0.1:" + ports.get(4 + i);
+            // Each edge must stay with its node. An older nats-server cannot ignore the other's address.
             TestingNode hub = sites.start(
                     asHub,
                     "hub" + i,
                     cluster("HUB", 0, i)
-                            + "leafnodes { listen: \"%s\", authorization { timeout: 30 } }".formatted(address));
+                            + "leafnodes { listen: \"%s\", no_advertise: %s, authorization { timeout: 30 } }"
+                                    .formatted(address, asHub == OURS));
             TestingNode edge = sites.start(
                     asHub == OURS ? REFERENCE : OURS,
                     "edge" + i,
                     cluster("EDGE", 2, i)
-                            + "leafnodes { remotes: [{url: \"nats://%s\", ignore_discovered_servers: true, first_info_timeout: 30s}] }"
-                                    .formatted(address));
+                            + "leafnodes { remotes: [{url: \"nats://%s\", %s first_info_timeout: 30s}] }"
+                                    .formatted(address, asHub == OURS ? "" : "ignore_discovered_servers: true,"));
             clients.add(sites.connect(hub, (String) null));
             clients.add(sites.connect(edge, (String) null));
         }

@@ -79,7 +79,7 @@ class LeafJetStreamWireTest {
     }
 
     private static String remote(String user, int to, String more) {
-        return "leafnodes { remotes: [{url: \"nats://%s:p@127.0.0.1:%d\", ignore_discovered_servers: true, first_info_timeout: 30s, %s}] }\n"
+        return "leafnodes { remotes: [{url: \"nats://%s:p@127.0.0.1:%d\", first_info_timeout: 30s, %s}] }\n"
                 .formatted(user, to, more);
     }
 
@@ -185,7 +185,7 @@ class LeafJetStreamWireTest {
          """.formatted(ports.get(i), routes, ports.get(3 + i))));
         }
         // The edge knows one node, and learns the others from it.
-        String remote = remote("a", ports.get(3), "account: A").replace("ignore_discovered_servers: true, ", "");
+        String remote = remote("a", ports.get(3), "account: A");
         Connection edge = sites.connect(sites.start(REFERENCE, "edge", withDomain("edge") + remote), "a");
         Connection hub = sites.connect(nodes.get(2), "a");
         edge.jetStreamManagement()

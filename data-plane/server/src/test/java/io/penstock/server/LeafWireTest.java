@@ -16,6 +16,7 @@ import io.nats.client.Message;
 import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
+import io.penstock.broker.tls.TlsEndpoint;
 import io.penstock.claims.AccountClaims;
 import io.penstock.claims.AccountLimits;
 import io.penstock.claims.KeyType;
@@ -273,6 +274,44 @@ class LeafWireTest {
                 REFERENCE, "edge", "leafnodes { " + remote(url, tls.replace(", verify_and_map: true", "")) + " }");
         settle(sites.connect(edge, (String) null), sites.connect(ours, "a"));
         assertThat(ours.json("leafz").at("/leafs/0/user").asText()).isEqualTo("localhost");
+    }
+
+    @Test
+    void linksOverSecureWebSocketsWithAnNkeyAndHoldsToPinnedCertificates() throws Exception {
+        TestingAuthority authority = new TestingAuthority(directory.resolve("ca"));
+        TestingAuthority.Issued pinned = authority.issue(TestingAuthority.EC, "/CN=pinned", TestingAuthority.LOCAL);
+        TestingAuthority.Issued other = authority.issue(TestingAuthority.EC, "/CN=other", TestingAuthority.LOCAL);
+        String trust = authority.trusted() + ", timeout: 30";
+        String pin = "pinned_certs: [\"%s\"]".formatted(TlsEndpoint.pin(pinned.parsed()));
+        NKeyPair key = NKeyPair.generate(KeyType.USER, new SecureRandom());
+        String login = "nkey: " + new String(key.seed(), StandardCharsets.US_ASCII) + ", tls { " + trust + ", %s }";
+        List<Integer> ports = TestingPorts.free(4);
+        String hubs = USERS.formatted("").replace("{user: a,", "{nkey: " + key.publicKey() + "}, {user: a,")
+                + """
+                websocket { listen: "127.0.0.1:%%d", tls { %1$s, timeout: 30 } }
+                leafnodes { listen: "127.0.0.1:%%d", authorization { timeout: 30 }, tls { %1$s, %2$s, verify: true, %3$s }
+                            %%s }
+                """.formatted(pinned.settings(), trust, pin);
+        TestingNode real = sites.start(REFERENCE, "hub", hubs.formatted(ports.get(2), ports.get(3), ""));
+        String up = remote("wss://127.0.0.1:" + ports.get(2), "account: A, " + login.formatted(pin));
+        TestingNode node = sites.start(OURS, "node", hubs.formatted(ports.get(0), ports.get(1), up));
+        Connection here = sites.connect(node, "a");
+        exchange(here, sites.connect(real, "a"));
+
+        for (String url : List.of("wss://127.0.0.1:" + ports.get(0), "tls://127.0.0.1:" + ports.get(1))) {
+            String dials = "leafnodes { " + remote(url, login.formatted(pinned.settings())) + " }";
+            TestingNode edge = sites.start(REFERENCE, url.substring(0, 3), dials);
+            exchange(sites.connect(edge, (String) null), here);
+        }
+        assertThat(node.json("leafz").findValuesAsText("user")).contains(key.publicKey());
+
+        String stranger = remote("tls://127.0.0.1:" + ports.get(1), login.formatted(other.settings()));
+        sites.start(REFERENCE, "stranger", "leafnodes { " + stranger + " }").awaitLog("Leafnode connection closed");
+        String wrongPin = up.replace(TlsEndpoint.pin(pinned.parsed()), TlsEndpoint.pin(other.parsed()));
+        sites.reload(node, "node", hubs.formatted(ports.get(0), ports.get(1), wrongPin));
+        node.awaitLog("the hub's certificate is not pinned");
+        awaitLinks(real, 0);
+        assertThat(node.json("leafz").findValuesAsText("name")).containsExactlyInAnyOrder("wss", "tls");
     }
 
     /** LEA-03. */

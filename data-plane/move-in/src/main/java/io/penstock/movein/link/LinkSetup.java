@@ -66,6 +66,13 @@ public final class LinkSetup {
         return steps;
     }
 
+    public List<String> obstacles() {
+        return origin.emptiedByRestart().stream()
+                .map(stream -> stream + ": the link needs a restart, and nats-server " + origin.version()
+                        + " empties a stream with first_seq when it starts. Restart it as 2.10.29 or later.")
+                .toList();
+    }
+
     public void apply() {
         try {
             write();

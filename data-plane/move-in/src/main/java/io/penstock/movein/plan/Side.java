@@ -36,6 +36,17 @@ public record Side(
         return isAtLeast(14);
     }
 
+    /** The streams that a restart would empty: before 2.10.29, those that still hold the message of their {@code first_seq}. */
+    public List<String> emptiedByRestart() {
+        return streams.stream()
+                .filter(_ -> version.matches("v?2\\.10\\.(1?\\d|2[0-8])(\\D.*)?"))
+                .filter(stream -> stream.at("/state/messages").asLong() > 0
+                        && stream.at("/state/first_seq").asLong()
+                                <= stream.at("/config/first_seq").asLong())
+                .map(StreamConfigs::name)
+                .toList();
+    }
+
     /** Whether it is version 2.{@code minor} or later. */
     boolean isAtLeast(int minor) {
         Matcher parts = VERSION.matcher(version);

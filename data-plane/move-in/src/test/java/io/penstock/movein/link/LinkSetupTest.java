@@ -3,6 +3,7 @@ package io.penstock.movein.link;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.movein.TestingJson;
 import io.penstock.movein.plan.Side;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -55,6 +57,18 @@ class LinkSetupTest {
         assertThat(String.join("\n", setup.steps()))
                 .contains("Add this entry to leafnodes.remotes", "tls://***@hub:7422")
                 .doesNotContain("secret");
+    }
+
+    @Test
+    void advisesNoRestartThatWouldEmptyAStream() {
+        List<JsonNode> streams = List.of(
+                TestingJson.of("{'config':{'name':'S','first_seq':7},'state':{'messages':1,'first_seq':7}}"),
+                TestingJson.of("{'config':{'name':'T'},'state':{'messages':1,'first_seq':1}}"));
+        Function<String, List<String>> obstacles = version -> new LinkSetup(
+                        LEAF, new Side(version, "A", false, 1, TestingJson.of("{}"), streams, Map.of()), null, folder)
+                .obstacles();
+        assertThat(obstacles.apply("2.10.27")).singleElement().asString().startsWith("S: the link needs a restart");
+        assertThat(obstacles.apply("2.10.29")).isEmpty();
     }
 
     @Test
