@@ -29,6 +29,7 @@ import io.penstock.broker.routing.LeafEndpoint;
 import io.penstock.broker.routing.LeafInterest;
 import io.penstock.broker.transport.ErrorText;
 import io.penstock.broker.transport.Lane;
+import io.penstock.broker.transport.LinkWatch;
 import io.penstock.broker.transport.LoopLane;
 import io.penstock.broker.transport.Outbox;
 import io.penstock.broker.transport.Slice;
@@ -72,7 +73,10 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
             LeafContext context, LoopLane lane, Channel channel, ConnectionInfo info, Handshake handshake) {
         super(context.clients(), lane, channel, info);
         this.context = context;
-        this.watch = new LinkWatch(this);
+        this.watch = new LinkWatch(
+                this,
+                () -> context.options().pingInterval(),
+                () -> context.options().pingMax());
         this.session = new LeafSession(this, handshake);
     }
 

@@ -17,7 +17,7 @@ public final class LinkWatch {
     private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** A dead link keeps its queue members and its place under the account's limit until it is found. */
-    private static final long LONGEST_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(20);
+    private static final long LONGEST_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** More than PINGs and PONGs in one tick. */
     private static final int DATA_BYTES = 64;
