@@ -38,7 +38,7 @@ class EdgeSitesTest extends ApiTest {
                         .body()
                         .at("/template/connection_types"))
                 .extracting(JsonNode::asText)
-                .containsExactly("LEAFNODE", "LEAFNODE_WS");
+                .containsExactly("LEAFNODE");
         Answer refused = add(developer, tenant, "Fifth");
         assertThat(refused.code()).isEqualTo("plan_limit_exceeded");
         assertThat(refused.text("detail")).contains("leaf_nodes is 4", "Free plan allows 4");

@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 @ApplicationScoped
 public class SiteUsers {
     private static final String GROUP = "edge-sites";
-    private static final List<String> LEAF_TYPES = List.of("LEAFNODE", "LEAFNODE_WS");
+    private static final List<String> LEAF_TYPES = List.of("LEAFNODE");
 
     private final Users users;
     private final UserRepository rows;
@@ -55,7 +55,7 @@ public class SiteUsers {
                     ErrorCode.VALIDATION_FAILED,
                     "signing_key_group_id",
                     "connection_types",
-                    "the group must allow only the connection types LEAFNODE and LEAFNODE_WS");
+                    "the group must allow only the connection type LEAFNODE");
         }
         String free = freeName(
                 name, one -> rows.count("accountId = ?1 and name = ?2 and deletedAt is null", accountId, one) > 0);

@@ -73,12 +73,11 @@ final class RecentEvents implements BrokerEvents {
 
     @Override
     public void refused(Account account, Connection connection, String error) {
-        Kind kind = error.startsWith("Permissions Violation")
-                ? Kind.PERMISSION
-                : error.regionMatches(true, 0, "maximum", 0, "maximum".length())
-                        ? Kind.LIMIT
-                        : connection.account() == null ? Kind.LOGIN : Kind.PERMISSION;
-        add(account, connection, kind, error);
+        if (error.regionMatches(true, 0, "maximum", 0, "maximum".length())) {
+            add(account, connection, Kind.LIMIT, error);
+        } else {
+            add(account, connection, connection.account() == null ? Kind.LOGIN : Kind.PERMISSION, error);
+        }
     }
 
     @Override
