@@ -21,6 +21,7 @@
     <module>testkit</module>
     <module>benchmarks</module>
     <module>chaos</module>
+    <module>move-in</module>
   </modules>
   <dependencyManagement>
     <dependencies>

@@ -6,6 +6,7 @@ import { bucketRoutes } from './routes/buckets';
 import { consumerRoutes } from './routes/consumers';
 import { credentials } from './routes/credentials';
 import { streamDetail } from './routes/messages';
+import { linkRoutes } from './routes/links';
 import { account, stream, streams } from './routes/parents';
 import { streamCreate, streamEdit } from './routes/stream-forms';
 import { streamList } from './routes/stream-list';
@@ -184,6 +185,7 @@ const routeTree = root.addChildren([
     ]),
     ...bucketRoutes,
     deadLetters,
+    ...linkRoutes,
     sharing,
     members,
     serviceAccounts,

@@ -9,6 +9,7 @@ import { streamOffers, streamShares } from './mirror-routes';
 import { OrgRoutes } from './org-routes';
 import { SharingRoutes } from './sharing-routes';
 import { passwordReset, signUp } from './signup-routes';
+import { linkAnswer } from './link-routes';
 import { StaffRoutes } from './staff-routes';
 import { StreamRoutes } from './stream-routes';
 import type { Account } from '../src/api/types';
@@ -105,6 +106,8 @@ export class TestingApi {
     if (call.method !== 'GET' && call.headers.get('x-csrf-token') !== CSRF) {
       throw new Refusal(403, 'csrf_failed', 'X-CSRF-Token is missing or not that of the session.');
     }
+    const link = linkAnswer(this.state, call);
+    if (link) return link;
     switch (kind) {
       case 'me':
         if (call.parts[2] === 'tokens') return this.people.myTokens(call);

@@ -18,7 +18,7 @@ func (s *Server) defaults(schema string, x *exchange) map[string]any {
 	case "Account":
 		limits := s.doc.SynthObject(s.doc.Schema("AccountLimits"))
 		limits["jetstream"] = s.unlimited()
-		return map[string]any{"limits": limits, "rate_limits": noRates(), "public_key": "AAHZZFBCKGVVZX2Q5AV4QCH7TIFJ24OKOTU4DPRBTG5Y4RM5WXJCYCVF"}
+		return map[string]any{"limits": limits, "home_region": "default", "regions": []any{"default"}, "rate_limits": noRates(), "public_key": "AAHZZFBCKGVVZX2Q5AV4QCH7TIFJ24OKOTU4DPRBTG5Y4RM5WXJCYCVF"}
 	case "User":
 		return map[string]any{"rate_limits": noRates()}
 	case "Budget":

@@ -3,8 +3,9 @@ import { BILLING } from './billing';
 import { COPIES } from './copies';
 import { DATA } from './data';
 import { ENTRY } from './entry';
+import { LINKS } from './links';
 import { OPERATE } from './operate';
 import type { Shot } from './shot';
 
 /** Every page of the console, in each state worth looking at. */
-export const SHOTS: readonly Shot[] = [...ENTRY, ...OPERATE, ...DATA, ...COPIES, ...ACCESS, ...BILLING];
+export const SHOTS: readonly Shot[] = [...ENTRY, ...OPERATE, ...DATA, ...COPIES, ...ACCESS, ...LINKS, ...BILLING];

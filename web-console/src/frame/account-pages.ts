@@ -1,5 +1,6 @@
 import {
   IconBox,
+  IconBuildingFactory2,
   IconHistory,
   IconId,
   IconKey,
@@ -11,6 +12,7 @@ import {
   IconSettings,
   IconShare,
   IconStack2,
+  IconTopologyStar3,
   IconUsers,
 } from '@tabler/icons-react';
 
@@ -24,6 +26,8 @@ export const ACCOUNT_PAGES = [
   { group: 'Data', to: '/accounts/$account/dead-letters', text: 'Dead letters', icon: IconMailExclamation },
   { group: 'Access', to: '/accounts/$account/credentials', text: 'Users and keys', icon: IconId },
   { group: 'Access', to: '/accounts/$account/sharing', text: 'Sharing', icon: IconShare },
+  { group: 'Access', to: '/accounts/$account/connections', text: 'Connections', icon: IconTopologyStar3 },
+  { group: 'Access', to: '/accounts/$account/edge-sites', text: 'Edge sites', icon: IconBuildingFactory2 },
   { group: 'Access', to: '/accounts/$account/members', text: 'Members', icon: IconUsers },
   { group: 'Access', to: '/accounts/$account/service-accounts', text: 'Service accounts', icon: IconRobot },
   { group: 'Operate', to: '/accounts/$account/cluster', text: 'Cluster', icon: IconServer2 },

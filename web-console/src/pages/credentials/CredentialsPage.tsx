@@ -5,6 +5,7 @@ import { api } from '../../api/client';
 import { asApiError } from '../../api/error';
 import { useAccountIssuances, useGroups, useRefresh, useUsers } from '../../api/queries';
 import { useRevocations } from '../../api/resources';
+import { ConnectedWith } from '../../connections/ConnectedWith';
 import { useDenied } from '../../frame/permissions';
 import type { User } from '../../api/types';
 import { plural } from '../../lib/format';
@@ -143,7 +144,9 @@ export function CredentialsPage() {
           await refresh('users', 'issuances', 'user-issuances');
           noteDone(`User ${revoking.name} revoked.`);
         }}
-      />
+      >
+        {revoking ? <ConnectedWith accountId={account} userId={revoking.id} /> : null}
+      </DangerDialog>
     </>
   );
 }

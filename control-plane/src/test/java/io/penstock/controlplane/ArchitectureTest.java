@@ -22,7 +22,7 @@ class ArchitectureTest {
     /** Lowest first: request handling, clients of other services, an organisation's data, its features, people and sign-up. */
     private static final List<List<String>> LAYERS = List.of(
             List.of("problem", "tenancy", "web", "task", "audit", "mail", "console"),
-            List.of("accountservice", "billing", "broker", "command"),
+            List.of("accountservice", "billing", "region", "broker", "command"),
             List.of("org", "plan", "group", "account", "project", "operation"),
             List.of(
                     "access",
@@ -40,7 +40,17 @@ class ArchitectureTest {
                     "accountapi",
                     "billingapi",
                     "staff",
-                    "onboarding"),
+                    "onboarding",
+                    "connection",
+                    "edge",
+                    "failover",
+                    "message",
+                    "sample",
+                    "history",
+                    "summary",
+                    "advisor",
+                    "alert",
+                    "webhook"),
             List.of("bootstrap", "identity", "signup", "gate"));
 
     @Test

@@ -35,9 +35,14 @@ import org.junit.jupiter.api.Test;
 @TestProfile(QuickProfile.class)
 class OperationMatrixTest extends ApiTest {
     private static final String MARKER = "marker-of-tenant-b";
-    /** Have tests of their own. */
-    private static final Set<String> NEEDS_A_DELETED_ONE =
-            Set.of("restoreAccount", "restoreStream", "restoreKvBucket", "restoreObjectBucket");
+    /** They need a deleted object or a second region. */
+    private static final Set<String> TESTED_ELSEWHERE = Set.of(
+            "restoreAccount",
+            "restoreStream",
+            "restoreKvBucket",
+            "restoreObjectBucket",
+            "createRegionMirror",
+            "promoteMirror");
 
     /** Fields of bodies that hold ids. A new one needs a row here. */
     private static final Map<String, Set<String>> FOREIGN_IDS = Map.ofEntries(
@@ -230,7 +235,7 @@ class OperationMatrixTest extends ApiTest {
     void repeatWithTheSameKeyGetsTheSameAnswer() {
         assertThat(operations.stream()
                         .filter(one -> parameters(one).contains("IdemKey"))
-                        .filter(one -> !NEEDS_A_DELETED_ONE.contains(one.id())))
+                        .filter(one -> !TESTED_ELSEWHERE.contains(one.id())))
                 .allSatisfy(operation -> {
                     Map<String, String> headers = headers();
                     Map<String, Object> body = body(operation, ids);
@@ -255,7 +260,7 @@ class OperationMatrixTest extends ApiTest {
         JsonNode before = tenant.api().get(events).body().path("data");
         assertThat(operations.stream()
                         .filter(one -> parameters(one).contains("DryRun"))
-                        .filter(one -> !NEEDS_A_DELETED_ONE.contains(one.id())))
+                        .filter(one -> !TESTED_ELSEWHERE.contains(one.id())))
                 .allSatisfy(operation -> {
                     Answer answer = tenant.api()
                             .call(
