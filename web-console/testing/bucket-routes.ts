@@ -51,6 +51,7 @@ export class BucketRoutes {
     const found = this.access.kv.get(name);
     if (!found) throw new Refusal(404, 'not_found', `No bucket ${name}.`);
     if (part === 'entries') return key ? this.entry(call, found, key) : this.keys(call, found);
+    if (part === 'history') return this.revisions(found, call.query.get('key') ?? '');
     if (call.method === 'PATCH') return this.patch(call, found.bucket, found.entries);
     if (call.method === 'DELETE') {
       const answer = this.impact(found.bucket, { entries: found.entries.size });
@@ -64,7 +65,14 @@ export class BucketRoutes {
 
   private keys(call: Call, found: TestingKv): Answer {
     const filter = call.query.get('filter');
-    return page([...found.entries].filter(([key]) => !filter || subjectsOverlap(filter, key)).map(([key, entry]) => ({ key, revisions: String(entry.revisions) })));
+    const hasText = (key: string) => key.startsWith(call.query.get('prefix') ?? '') && key.includes(call.query.get('contains') ?? '');
+    return page([...found.entries].filter(([key]) => hasText(key) && (!filter || subjectsOverlap(filter, key))).map(([key, entry]) => ({ key, revisions: String(entry.revisions) })));
+  }
+
+  private revisions(found: TestingKv, key: string): Answer {
+    const held = found.entries.get(key);
+    const writes = held ? [held, ...(held.before ?? [])] : [];
+    return page(writes.map(({ value, revision, at }) => ({ key, revision: String(revision), operation: 'put', time: at, size: value.length, value: { encoding: 'utf8', data: value, truncated: false } })));
   }
 
   private entry(call: Call, found: TestingKv, key: string): Answer {
@@ -116,6 +124,11 @@ export class BucketRoutes {
     if (!found) throw new Refusal(404, 'not_found', `No bucket ${name}.`);
     if (part === 'items') {
       if (!item) return page(found.items);
+      if (call.method === 'GET') {
+        const known = found.items.find((entry) => entry.name === (call.query.get('name') ?? item));
+        if (!known) throw new Refusal(404, 'not_found', 'No such object.');
+        return [200, known];
+      }
       found.items = found.items.filter((entry) => entry.name !== (call.query.get('name') ?? item));
       return [204, null];
     }

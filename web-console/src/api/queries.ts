@@ -199,39 +199,6 @@ export function useConsumer(account: string, stream: string, consumer: string) {
   });
 }
 
-export interface MessageWindow {
-  from: 'latest' | 'first' | 'sequence';
-  sequence: string;
-  subject: string;
-}
-
-export const MESSAGES_A_PAGE = 25;
-
-export function useMessages(account: string, stream: string, window: MessageWindow, follow: boolean) {
-  const live = useLiveInterval();
-  return useInfiniteQuery({
-    queryKey: ['messages', account, stream, window],
-    initialPageParam: null as string | null,
-    queryFn: async ({ pageParam }) =>
-      body(
-        await api.GET('/v1/accounts/{account}/streams/{stream}/messages', {
-          params: {
-            path: { account, stream },
-            query: {
-              ...(window.from === 'latest' ? { last: MESSAGES_A_PAGE } : {}),
-              ...(window.from === 'sequence' ? { start_seq: window.sequence } : {}),
-              ...(window.subject ? { subject: window.subject } : {}),
-              'page[size]': MESSAGES_A_PAGE,
-              ...(pageParam ? { 'page[after]': pageParam } : {}),
-            },
-          },
-        }),
-      ),
-    getNextPageParam: (last) => last.page.next,
-    refetchInterval: follow ? live : false,
-  });
-}
-
 /** One message with its whole payload; lists carry only the start of a long one. */
 export function messageQuery(account: string, stream: string, seq: string) {
   return queryOptions({

@@ -1,9 +1,6 @@
 import { useQuery } from './use-query';
 import { api, body } from './client';
-import { filledPage } from './filled-page';
-import type { KvBucket } from './types';
 import { useLiveInterval } from './queries';
-import { keySubject } from '../lib/kv';
 
 export const ALL = { 'page[size]': 500 } as const;
 
@@ -92,28 +89,11 @@ export function useKvBucket(account: string, bucket: string) {
   return useList(['kv-bucket', account, bucket], async () => body(await api.GET('/v1/accounts/{account}/kv/{bucket}', { params: { path: { account, bucket }, query: { include_status: true } } })));
 }
 
-export function useKvKeys(account: string, bucket: string, filter: string) {
-  return useList(['kv-keys', account, bucket, filter], () =>
-    filledPage(ALL['page[size]'], async (page) => body(await api.GET('/v1/accounts/{account}/kv/{bucket}/entries', { params: { path: { account, bucket }, query: { ...page, ...(filter ? { filter } : {}) } } }))),
-  );
-}
-
 export function useKvEntry(account: string, bucket: string, key: string | null) {
   return useList(
     ['kv-entry', account, bucket, key],
     async () => body(await api.GET('/v1/accounts/{account}/kv/{bucket}/entries/{key}', { params: { path: { account, bucket, key: key ?? '' } } })),
     key !== null,
-  );
-}
-
-/** Every write of a key that the bucket still keeps, newest first: the messages of its subject, read without a consumer. */
-export function useKvHistory(account: string, bucket: KvBucket, key: string) {
-  return useList(['kv-history', account, bucket.name, key], async () =>
-    body(
-      await api.GET('/v1/accounts/{account}/streams/{stream}/messages', {
-        params: { path: { account, stream: bucket.stream_name }, query: { subject: keySubject(bucket, key), last: 64, 'page[size]': 64 } },
-      }),
-    ).data,
   );
 }
 
@@ -123,12 +103,6 @@ export function useObjectBuckets(account: string) {
 
 export function useObjectBucket(account: string, bucket: string) {
   return useList(['object-bucket', account, bucket], async () => body(await api.GET('/v1/accounts/{account}/objects/{bucket}', { params: { path: { account, bucket } } })));
-}
-
-export function useObjectItems(account: string, bucket: string) {
-  return useList(['object-items', account, bucket], () =>
-    filledPage(ALL['page[size]'], async (query) => body(await api.GET('/v1/accounts/{account}/objects/{bucket}/items', { params: { path: { account, bucket }, query } }))),
-  );
 }
 
 export function useCluster(account: string, enabled = true) {

@@ -1,7 +1,7 @@
 import type { Message } from '../api/types';
 import { layOutJson } from './json-layout';
 
-export type PayloadView = 'JSON' | 'Text' | 'Hex';
+export type PayloadView = 'JSON' | 'Text' | 'Hex' | 'Binary';
 
 /** The bytes of a payload as far as the API sent them. */
 export function payloadBytes(payload: Message['payload']): Uint8Array {
@@ -32,9 +32,25 @@ export function hexDump(data: Uint8Array): string {
   return lines.join('\n') || '(no bytes)';
 }
 
+/** Offset and the bits of four bytes a line. */
+export function bitDump(data: Uint8Array): string {
+  const lines: string[] = [];
+  for (let at = 0; at < data.length; at += 4) {
+    const bits = Array.from(data.subarray(at, at + 4), (byte) => byte.toString(2).padStart(8, '0'));
+    lines.push(`${at.toString(16).padStart(6, '0')}  ${bits.join(' ')}`);
+  }
+  return lines.join('\n') || '(no bytes)';
+}
+
+export function toBase64(data: Uint8Array): string {
+  let binary = '';
+  for (let at = 0; at < data.length; at += 8192) binary += String.fromCharCode(...data.subarray(at, at + 8192));
+  return btoa(binary);
+}
+
 /** What fits in a row of the list. */
 export function preview(payload: Message['payload']): string {
-  if (payload.encoding === 'utf8') return payload.data.replace(/\s+/g, ' ').slice(0, 120);
+  if (payload.encoding === 'utf8') return payload.data.slice(0, 1000).replace(/\s+/g, ' ').slice(0, 120);
   return hexDump(payloadBytes(payload).subarray(0, 16)).slice(8, 55).trim();
 }
 

@@ -1,5 +1,12 @@
 import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
+import { textOf } from './messages';
 import { account } from './parents';
+
+export interface KvSearch {
+  q?: string;
+  key?: string;
+  watch?: true;
+}
 
 const kv = createRoute({ getParentRoute: () => account, path: '/kv', staticData: { crumb: { text: 'KV buckets' } } });
 const kvList = createRoute({
@@ -21,9 +28,10 @@ const kvBucket = createRoute({
 const kvDetail = createRoute({
   getParentRoute: () => kvBucket,
   path: '/',
-  validateSearch: (search: Record<string, unknown>): { q?: string; key?: string } => ({
-    ...(search.q !== undefined && search.q !== '' ? { q: String(search.q) } : {}),
-    ...(search.key !== undefined && search.key !== '' ? { key: String(search.key) } : {}),
+  validateSearch: (search: Record<string, unknown>): KvSearch => ({
+    q: textOf(search.q),
+    key: textOf(search.key),
+    watch: search.watch === true || undefined,
   }),
   component: lazyRouteComponent(() => import('../pages/buckets/KvBucketPage'), 'KvBucketPage'),
 });
@@ -58,6 +66,7 @@ const objectBucket = createRoute({
 const objectDetail = createRoute({
   getParentRoute: () => objectBucket,
   path: '/',
+  validateSearch: (search: Record<string, unknown>): { q?: string } => ({ q: textOf(search.q) }),
   component: lazyRouteComponent(() => import('../pages/buckets/ObjectBucketPage'), 'ObjectBucketPage'),
 });
 const objectEdit = createRoute({

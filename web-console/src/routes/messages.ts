@@ -1,26 +1,57 @@
 import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
-import { stream } from './parents';
+import { account, stream } from './parents';
 
-export interface StreamSearch {
-  tab?: 'consumers' | 'subjects' | 'schedules' | 'counters' | 'sharing' | 'config' | 'history';
-  from?: 'first' | 'sequence';
+const TABS = ['consumers', 'metrics', 'subjects', 'schedules', 'counters', 'sharing', 'config', 'history'] as const;
+const STARTS = ['live', 'first', 'sequence', 'time', 'subjects'] as const;
+
+export interface MessageFilters {
+  subject?: string;
+  /** A text to look for, or with `cel` an expression. */
+  q?: string;
+  cel?: true;
+}
+
+export interface StreamSearch extends MessageFilters {
+  tab?: (typeof TABS)[number];
+  from?: (typeof STARTS)[number];
   seq?: string;
+  time?: string;
   /** The sequence of the message in the viewer. */
   message?: string;
-  subject?: string;
 }
+
+export const textOf = (given: unknown): string | undefined =>
+  given === undefined || given === '' ? undefined : typeof given === 'string' ? given : JSON.stringify(given);
+
+const sequenceOf = (given: unknown) => textOf(given)?.match(/^\d{1,20}$/)?.[0];
+
+const filtersOf = (search: Record<string, unknown>): MessageFilters => ({
+  subject: textOf(search.subject),
+  q: textOf(search.q),
+  cel: search.cel === true || undefined,
+});
 
 export const streamDetail = createRoute({
   getParentRoute: () => stream,
   path: '/',
   validateSearch: (search: Record<string, unknown>): StreamSearch => ({
-    ...(['consumers', 'subjects', 'schedules', 'counters', 'sharing', 'config', 'history'].includes(String(search.tab))
-      ? { tab: search.tab as NonNullable<StreamSearch['tab']> }
-      : {}),
-    ...(search.from === 'first' || search.from === 'sequence' ? { from: search.from } : {}),
-    ...(/^\d{1,20}$/.test(String(search.seq ?? '')) ? { seq: String(search.seq) } : {}),
-    ...(/^\d{1,20}$/.test(String(search.message ?? '')) ? { message: String(search.message) } : {}),
-    ...(search.subject !== undefined && search.subject !== '' ? { subject: String(search.subject) } : {}),
+    ...filtersOf(search),
+    tab: TABS.find((tab) => tab === search.tab),
+    from: STARTS.find((from) => from === search.from),
+    seq: sequenceOf(search.seq),
+    time:
+      typeof search.time === 'string' && Date.parse(search.time) > 0 ? new Date(search.time).toISOString() : undefined,
+    message: sequenceOf(search.message),
   }),
   component: lazyRouteComponent(() => import('../pages/streams/StreamPage'), 'StreamPage'),
 });
+
+export const messageRoutes = [
+  createRoute({
+    getParentRoute: () => account,
+    path: '/messages',
+    staticData: { crumb: { text: 'Publish and watch' } },
+    validateSearch: filtersOf,
+    component: lazyRouteComponent(() => import('../pages/messages/SubjectsPage'), 'SubjectsPage'),
+  }),
+] as const;

@@ -3,7 +3,6 @@ import { expect, it } from 'vitest';
 import { freightState } from '../../../testing/freight';
 import { renderApp } from '../../../testing/render-app';
 import { IDS } from '../../../testing/seed';
-import { endingOf } from './EntryHistory';
 
 const A = `/accounts/${IDS.account}`;
 
@@ -97,11 +96,4 @@ it('shows the values a key had before, newest first', async () => {
   await user.type(value, '500000');
   await user.click(within(viewer).getByRole('button', { name: 'Save value' }));
   await expect.poll(revisions).toEqual(['51', '27', '26', '25']);
-});
-
-it('tells a deletion from a value', () => {
-  expect(endingOf({ headers: {} })).toBeNull();
-  expect(endingOf({ headers: { 'KV-Operation': ['DEL'] } })).toBe('deleted');
-  expect(endingOf({ headers: { 'KV-Operation': ['PURGE'] } })).toBe('purged');
-  expect(endingOf({ headers: { 'Nats-Marker-Reason': ['MaxAge'] } })).toBe('ended by its age');
 });

@@ -1,277 +1,245 @@
-import { useQueryClient } from '@tanstack/react-query';
-import { useNavigate } from '@tanstack/react-router';
+import { Link, useNavigate } from '@tanstack/react-router';
 import { useMemo, useRef, useState } from 'react';
 import { asApiError } from '../../api/error';
-import { MESSAGES_A_PAGE, messageQuery, type MessageWindow, useMessages } from '../../api/queries';
-import type { Message, Stream } from '../../api/types';
-import type { StreamSearch } from '../../routes/messages';
-import { big, bytes, clock, count, dateTime } from '../../lib/format';
-import { preview } from '../../lib/payload';
-import { usePrefs } from '../../lib/prefs';
-import { subjectHint, subjectProblem } from '../../lib/subject';
-import { Button } from '../../ui/Button';
-import { Command } from '../../ui/Copy';
-import { ErrorPanel } from '../../ui/ErrorPanel';
-import { Views } from '../../ui/Field';
-import { StateMark } from '../../ui/StateMark';
-import { SubjectChip } from '../../ui/SubjectChip';
-import { Empty, Loading, NoMatch } from '../../ui/states';
-import { useTableKeys } from '../../ui/use-table-keys';
-import { DeleteMessage } from './DeleteMessage';
-import { MessageViewer } from './MessageViewer';
+import { isNewestFirst, isSearch, type LiveMessage, MESSAGES_A_PAGE, streamTail, useMessageList } from '../../api/messages';
+import { messageQuery } from '../../api/queries';
+import type { Stream } from '../../api/types';
 import { useQuery } from '../../api/use-query';
+import { useTail } from '../../api/use-tail';
+import { useDenied } from '../../frame/permissions';
+import { count } from '../../lib/format';
+import { usePrefs } from '../../lib/prefs';
 import { natsCommand } from '../../lib/shell';
 import { exampleSubject } from '../../lib/snippets';
-import { readSequence } from '../../lib/typed/count';
-import { problemOf, valueOf } from '../../lib/typed/reading';
-import { TrimmedInput } from '../../ui/TrimmedInput';
-
-const seqOf = (message: Message) => message.seq;
+import type { StreamSearch } from '../../routes/messages';
+import { Button } from '../../ui/Button';
+import { Command } from '../../ui/Copy';
+import { ErrorLine, ErrorPanel } from '../../ui/ErrorPanel';
+import { StateMark } from '../../ui/StateMark';
+import { Empty, Loading, NoMatch } from '../../ui/states';
+import { ExportDialog } from '../messages/ExportDialog';
+import { FilterForm } from '../messages/FilterForm';
+import { type MessageRow, MessageSplit } from '../messages/MessageSplit';
+import type { Publishing } from '../messages/PublishDialog';
+import { RepublishButton } from '../messages/RepublishButton';
+import { ScanStatus } from '../messages/ScanStatus';
+import { TailStatus } from '../messages/TailStatus';
+import { useStartControls } from '../messages/use-start-controls';
+import { DeleteMessage } from './DeleteMessage';
 
 interface Props {
   account: string;
   stream: Stream;
   search: StreamSearch;
+  onPublish: (what: Publishing) => void;
 }
 
-/** Reads by sequence: no consumer is made and nothing is acknowledged, on work queues too. */
-export function MessagesTab({ account, stream, search }: Props) {
-  const navigate = useNavigate();
-  const { zone, refreshSeconds } = usePrefs();
-  const from = search.from ?? 'latest';
-  const [seqText, setSeqText] = useState(search.seq ?? '');
-  const [subjectText, setSubjectText] = useState(search.subject ?? '');
-  // The chosen message stays in the viewer after it has left the list, or the stream.
-  const [held, setHeld] = useState<Message | null>(null);
-  const client = useQueryClient();
-  const filter = useRef<HTMLInputElement>(null);
-  const range: MessageWindow = useMemo(
-    () => ({ from: from === 'sequence' && !search.seq ? 'first' : from, sequence: search.seq ?? '', subject: search.subject ?? '' }),
-    [from, search.seq, search.subject],
-  );
-  const query = useMessages(account, stream.name, range, from === 'latest');
-  const messages = useMemo(() => query.data?.pages.flatMap((page) => page.data) ?? [], [query.data]);
-  const viewer = useRef<HTMLDivElement>(null);
-  const chosen = search.message;
-  const listed = messages.find((message) => message.seq === chosen);
-  if (listed && held?.seq !== listed.seq) setHeld(listed);
-  const known = listed ?? (held?.seq === chosen ? held : null);
-  const linked = useQuery({ ...messageQuery(account, stream.name, chosen ?? ''), enabled: chosen !== undefined && !known && !query.isPending });
-  const shown = chosen === undefined ? messages[0] : (known ?? linked.data);
+interface PartProps extends Props {
+  /** Changes the address. The chosen message is let go unless the change names one. */
+  go: (change: StreamSearch) => void;
+  searchRef: React.RefObject<HTMLInputElement | null>;
+}
 
-  const go = (change: Partial<StreamSearch>) => {
-    const next = { ...search, message: undefined, ...change };
+const rowOf = (value: LiveMessage): MessageRow => ({ id: value.seq ?? '0', value });
+
+/** Reads by sequence: no consumer is made and nothing is acknowledged, on work queues too. */
+export function MessagesTab(props: Props) {
+  const { account, stream, search } = props;
+  const navigate = useNavigate();
+  const searchRef = useRef<HTMLInputElement>(null);
+  const [exporting, setExporting] = useState(false);
+  // Enter on an unchanged search runs it again.
+  const [run, setRun] = useState(0);
+  const denied = useDenied('messages:read');
+  const go = (change: StreamSearch) =>
     void navigate({
       to: '/accounts/$account/streams/$stream',
       params: { account, stream: stream.name },
-      search: Object.fromEntries(Object.entries(next).filter(([, value]) => value !== undefined && value !== '')),
+      search: { ...search, message: undefined, ...change },
       replace: true,
       resetScroll: false,
     });
-  };
-  const select = (message: Message) => {
-    setHeld(message);
-    go({ message: message.seq });
-  };
-  // On a narrow window the viewer stands below the list.
-  const show = (message: Message) => {
-    select(message);
-    if (window.matchMedia('(max-width: 860px)').matches) viewer.current?.scrollIntoView({ block: 'start' });
-  };
-  // Whoever works in the viewer is reading that message, so a newer one must not replace it.
-  const keepShown = () => (chosen === undefined && shown ? select(shown) : undefined);
-  const neighbour = (side: 'newer' | 'older') => {
-    const ascending = [...messages].sort((a, b) => (big(a.seq) < big(b.seq) ? -1 : 1));
-    const found = side === 'newer' ? ascending.find((message) => big(message.seq) > big(shown?.seq)) : ascending.reverse().find((message) => big(message.seq) < big(shown?.seq));
-    return found ? () => select(found) : null;
-  };
-  const copy = async (message: Message) => (message.payload.truncated ? await client.fetchQuery(messageQuery(account, stream.name, message.seq)) : message).payload.data;
-  const active = useTableKeys({ rows: messages, id: seqOf, onOpen: select, onMove: select, copy, filter });
-
-  const seqReading = readSequence(seqText);
-  const goToSequence = () => {
-    const seq = valueOf(seqReading);
-    if (seq && seq !== search.seq) go({ seq });
-  };
-  const seqWrong = from === 'sequence' ? problemOf(seqReading) : undefined;
-  const subjectWrong = subjectText ? subjectProblem(subjectText) : null;
-  const subjectSlip = subjectWrong ? null : subjectHint(subjectText);
-  const own = stream.mirror ? undefined : stream.subjects[0];
-  const empty = stream.state.messages === '0';
-
-  if (empty && !query.isPending && messages.length === 0) {
-    return (
-      <Empty title="No message yet">
-        <p className="ink2">{own ? `What is published on ${stream.subjects.join(', ')}` : 'What it copies'} shows up here.</p>
-        {own ? <Command>{natsCommand('pub', [exampleSubject(own), stream.allow_msg_counter ? '' : '{"id":1}'], [stream.allow_msg_counter ? '--header=Nats-Incr:+1' : null])}</Command> : null}
-      </Empty>
-    );
-  }
+  const start = useStartControls(stream, search, go);
+  const { subject, q, cel } = search;
+  const parts = { ...props, go, searchRef };
 
   return (
     <>
-      <div className="toolbar" style={{ marginTop: 12, marginBottom: 8 }}>
-        <Views
-          label="Start from"
-          value={from}
-          onChange={(value) => go({ from: value === 'latest' ? undefined : value, ...(value === 'sequence' ? { seq: search.seq ?? stream.state.first_seq } : { seq: undefined }) })}
-          options={[
-            { value: 'latest', label: 'Latest' },
-            { value: 'first', label: 'First' },
-            { value: 'sequence', label: 'Sequence' },
-          ]}
-        />
-        {from === 'sequence' ? (
-          <form
-            onSubmit={(event) => {
-              event.preventDefault();
-              goToSequence();
-            }}
-          >
-            <label className={seqWrong ? 'input mono wrong' : 'input mono'} style={{ width: 150 }}>
-              <span className="vh">From sequence</span>
-              <input inputMode="numeric" value={seqText} placeholder={search.seq ?? 'sequence'} onChange={(event) => setSeqText(event.target.value)} aria-invalid={seqWrong ? true : undefined} onBlur={goToSequence} />
-            </label>
-          </form>
-        ) : null}
-        <form
-          className="grow"
-          style={{ maxWidth: 360 }}
-          onSubmit={(event) => {
-            event.preventDefault();
-            if (!subjectWrong) go({ subject: subjectText });
-          }}
-        >
-          <label className={subjectWrong ? 'input mono wrong' : 'input mono'}>
-            <span className="vh">Only these subjects</span>
-            <TrimmedInput
-              ref={filter}
-              value={subjectText}
-              placeholder={stream.subjects[0] ?? 'subject'}
-              aria-invalid={subjectWrong ? true : undefined}
-              onChange={setSubjectText}
-              onBlur={() => (subjectWrong || subjectText === (search.subject ?? '') ? undefined : go({ subject: subjectText }))}
-            />
-          </label>
-        </form>
-      </div>
-      {(seqWrong ?? subjectWrong) ? (
-        <p className="error-line" role="alert" style={{ marginBottom: 8 }}>
-          {seqWrong ?? subjectWrong}
-        </p>
-      ) : subjectSlip ? (
-        <p className="finding small ink2" role="status">
-          <StateMark state="watch" size={14} hidden="Hint" />
-          {subjectSlip.text}
+      <FilterForm
+        filters={search}
+        subjectExample={stream.subjects[0] ?? 'subject'}
+        searchRef={searchRef}
+        before={start.controls}
+        problem={start.problem}
+        onApply={(next) => (next.subject === subject && next.q === q && next.cel === cel ? setRun(run + 1) : go(next))}
+        after={
+          <Button blocked={denied} onClick={() => setExporting(true)}>
+            Export
+          </Button>
+        }
+      />
+      {search.from === 'live' ? <Live key={JSON.stringify([subject, q, cel])} {...parts} /> : <Stored run={run} {...parts} />}
+      {exporting ? (
+        <ExportDialog account={account} stream={stream.name} search={search} onClose={() => setExporting(false)} />
+      ) : null}
+    </>
+  );
+}
+
+function Live(props: PartProps) {
+  const { account, stream, search } = props;
+  const tail = useTail<LiveMessage>(streamTail(account, stream.name, search));
+  const rows = useMemo(() => tail.rows.map(({ value }) => rowOf(value)), [tail.rows]);
+  const subject = search.subject ?? stream.subjects[0];
+  return (
+    <>
+      <TailStatus tail={tail} removed="gone before they were read" />
+      {stream.retention !== 'limits' && subject ? (
+        <p className="small ink2" style={{ marginBottom: 8 }}>
+          Acknowledged messages leave this stream at once.{' '}
+          <Link to="/accounts/$account/messages" params={{ account }} search={{ subject, q: search.q, cel: search.cel }}>
+            Watch {subject}
+          </Link>{' '}
+          to see them all.
         </p>
       ) : null}
-      <div className="line wrap small ink3" style={{ marginBottom: 8 }}>
-        {from === 'latest' && refreshSeconds > 0 ? <StateMark state="work">Follows the newest, read every {refreshSeconds} s</StateMark> : null}
-        {from === 'latest' ? (
-          // It keeps its place while hidden, so that nothing moves under the press that chooses a message.
-          <button type="button" className="text-button" style={{ visibility: chosen === undefined ? 'hidden' : 'visible' }} onClick={() => go({})}>
-            Let the viewer follow too
-          </button>
-        ) : null}
-        <span className="to-end tiny">Reads by sequence: no consumer is made, nothing is acknowledged</span>
-      </div>
-      {query.isPending ? <Loading what={`messages of ${stream.name}`} columns={['Sequence', 'Time', 'Subject', 'Size']} /> : null}
-      {query.error && messages.length === 0 ? (
-        <ErrorPanel what="Messages could not be read" error={asApiError(query.error)} onRetry={() => void query.refetch()} />
+      {rows.length ? <Split {...props} rows={rows} newestFirst /> : <p className="ink2">No new message yet.</p>}
+    </>
+  );
+}
+
+function Stored({ run, ...props }: PartProps & { run: number }) {
+  const { account, stream, search, go } = props;
+  const list = useMessageList(account, stream.name, search, run);
+  const rows = useMemo(() => list.rows.map(rowOf), [list.rows]);
+  const error = list.query.error ? asApiError(list.query.error) : null;
+  const searching = isSearch(search);
+
+  if (error?.status === 400) return <p className="error-line" role="alert">{error.message}</p>;
+  if (error && list.pages.length === 0) {
+    return <ErrorPanel what="Messages could not be read" error={error} onRetry={list.more} />;
+  }
+  if (list.ended && rows.length === 0 && stream.state.messages === '0') return <NoMessageYet stream={stream} />;
+  return (
+    <>
+      {searching ? <ScanStatus list={list} /> : <Following search={search} go={go} />}
+      {error && searching ? <ErrorLine error={error} /> : null}
+      {list.query.isPending && !searching ? (
+        <Loading what={`messages of ${stream.name}`} columns={['Sequence', 'Time', 'Subject', 'Size']} />
       ) : null}
-      {query.data && messages.length === 0 ? (
-        <NoMatch
-          title="No message matches"
-          filters={[
-            ...(search.subject ? [{ name: 'subject', value: search.subject, onRemove: () => { setSubjectText(''); go({ subject: undefined }); } }] : []),
-            ...(from === 'sequence' ? [{ name: 'from sequence', value: search.seq ?? '', onRemove: () => go({ from: undefined, seq: undefined }) }] : []),
-          ]}
-          onClear={() => {
-            setSubjectText('');
-            go({ from: undefined, seq: undefined, subject: undefined });
-          }}
-        >
-          {count(stream.state.messages)} messages are kept, {count(stream.state.first_seq)} to {count(stream.state.last_seq)}.
-        </NoMatch>
-      ) : null}
-      {messages.length > 0 ? (
+      {list.ended && rows.length === 0 ? <NothingMatches {...props} /> : null}
+      {rows.length > 0 ? (
         <>
-          <div className="split">
-            <div className="scroll-x">
-              <table className="pick">
-                <caption className="vh">Messages, {from === 'latest' ? 'newest' : 'oldest'} first</caption>
-                <thead>
-                  <tr>
-                    <th>Sequence</th>
-                    <th className="from-desk">Time{zone === 'utc' ? ', UTC' : ''}</th>
-                    <th>Subject</th>
-                    <th className="num from-desk">Size</th>
-                    <th className="from-desk from-wide">Payload</th>
-                  </tr>
-                </thead>
-                <tbody>
-                  {messages.map((message) => (
-                    <tr
-                      key={message.seq}
-                      id={`row-${message.seq}`}
-                      className={[message.seq === shown?.seq ? 'picked' : '', active === message.seq ? 'at-keys' : ''].join(' ').trim() || undefined}
-                      onClick={() => show(message)}
-                    >
-                      <td className="mono nowrap">
-                        <button type="button" className="row-button" aria-label={`Show message ${count(message.seq)}`} aria-pressed={message.seq === shown?.seq}>
-                          {count(message.seq)}
-                        </button>
-                        <div className="only-phone ink3 tiny">
-                          {clock(message.time, zone)}, {bytes(message.size)}
-                        </div>
-                      </td>
-                      <td className="ink2 nowrap from-desk" title={dateTime(message.time, zone)}>
-                        {clock(message.time, zone)}
-                      </td>
-                      <td>
-                        <SubjectChip subject={message.subject} short />
-                      </td>
-                      <td className="num ink2 from-desk">{bytes(message.size)}</td>
-                      <td className="mono ink3 from-desk from-wide payload-cell">
-                        <div className="cut">{preview(message.payload)}</div>
-                      </td>
-                    </tr>
-                  ))}
-                </tbody>
-              </table>
-            </div>
-            <div className="viewer" ref={viewer} onPointerDown={keepShown} onFocus={keepShown} onScrollCapture={keepShown}>
-              {shown ? (
-                <MessageViewer
-                  account={account}
-                  stream={stream.name}
-                  message={shown}
-                  onNewer={neighbour('newer')}
-                  onOlder={neighbour('older')}
-                  actions={<DeleteMessage account={account} stream={stream} message={shown} onDeleted={() => go({})} />}
-                />
-              ) : (
-                <p className="viewer-body ink2" role="status">
-                  {!linked.error ? `Reading message ${count(chosen ?? 0)}` : asApiError(linked.error).status === 404 ? `Message ${count(chosen ?? 0)} is not kept.` : asApiError(linked.error).message}
-                </p>
-              )}
-            </div>
-          </div>
+          <Split {...props} rows={rows} newestFirst={isNewestFirst(search)} />
           <div className="table-foot">
             <span>
-              {count(big(messages.length))} of {count(stream.state.messages)}
+              {count(rows.length)} of {count(stream.state.messages)}
             </span>
-            {query.hasNextPage ? (
-              <Button blocked={query.isFetchingNextPage ? 'The next ones are being read.' : null} onClick={() => void query.fetchNextPage()}>
-                {from === 'latest' ? 'Older' : 'Next'} {MESSAGES_A_PAGE}
+            {list.ended ? null : (
+              <Button blocked={list.running ? 'The next ones are being read.' : null} onClick={list.more}>
+                {isNewestFirst(search) ? 'Older' : 'Next'} {MESSAGES_A_PAGE}
               </Button>
-            ) : null}
+            )}
             <span className="to-end from-desk">
-              <kbd>J</kbd> <kbd>K</kbd> move, <kbd>C</kbd> copy payload, <kbd>/</kbd> filter
+              <kbd>J</kbd> <kbd>K</kbd> move, <kbd>C</kbd> copy payload, <kbd>/</kbd> search
             </span>
           </div>
         </>
       ) : null}
     </>
+  );
+}
+
+function Following({ search, go }: Pick<PartProps, 'search' | 'go'>) {
+  const { refreshSeconds } = usePrefs();
+  const latest = search.from === undefined;
+  return (
+    <div className="line wrap small ink3 message-status">
+      {latest && refreshSeconds > 0 ? (
+        <StateMark state="work">Follows the newest, read every {refreshSeconds} s</StateMark>
+      ) : null}
+      {latest ? (
+        // It keeps its place while hidden, so that nothing moves under the press that chooses a message.
+        <button
+          type="button"
+          className="text-button"
+          style={{ visibility: search.message === undefined ? 'hidden' : 'visible' }}
+          onClick={() => go({})}
+        >
+          Let the viewer follow too
+        </button>
+      ) : null}
+      <span className="to-end tiny">Reads by sequence: no consumer is made, nothing is acknowledged</span>
+    </div>
+  );
+}
+
+function Split({ rows, newestFirst, ...props }: PartProps & { rows: MessageRow[]; newestFirst: boolean }) {
+  const { account, stream, search, go, searchRef, onPublish } = props;
+  return (
+    <MessageSplit
+      account={account}
+      stream={stream.name}
+      rows={rows}
+      newestFirst={newestFirst}
+      chosen={search.message}
+      onChoose={(message) => go({ message })}
+      searchRef={searchRef}
+      unlisted={(viewer) => <Linked account={account} stream={stream.name} seq={search.message ?? '0'} viewer={viewer} />}
+      actions={(message) => (
+        <>
+          <RepublishButton account={account} stream={stream.name} message={message} onEdit={onPublish} />
+          <DeleteMessage account={account} stream={stream} message={{ ...message, seq: message.seq ?? '0' }} onDeleted={() => go({})} />
+        </>
+      )}
+    />
+  );
+}
+
+interface LinkedProps {
+  account: string;
+  stream: string;
+  seq: string;
+  viewer: (message: LiveMessage) => React.ReactNode;
+}
+
+/** The message of the address, where the list does not have it. */
+function Linked({ account, stream, seq, viewer }: LinkedProps) {
+  const { data, error } = useQuery(messageQuery(account, stream, seq));
+  if (data) return viewer(data);
+  const failure = error && asApiError(error);
+  return (
+    <p className="viewer-body ink2" role="status">
+      {!failure ? `Reading message ${count(seq)}` : failure.status === 404 ? `Message ${count(seq)} is not kept.` : failure.message}
+    </p>
+  );
+}
+
+function NoMessageYet({ stream }: { stream: Stream }) {
+  const own = stream.mirror ? undefined : stream.subjects[0];
+  const counts = stream.allow_msg_counter;
+  return (
+    <Empty title="No message yet">
+      <p className="ink2">{own ? `What is published on ${stream.subjects.join(', ')}` : 'What it copies'} shows up here.</p>
+      {own ? (
+        <Command>
+          {natsCommand('pub', [exampleSubject(own), counts ? '' : '{"id":1}'], [counts ? '--header=Nats-Incr:+1' : null])}
+        </Command>
+      ) : null}
+    </Empty>
+  );
+}
+
+function NothingMatches({ stream, search, go }: PartProps) {
+  const fromLatest = { from: undefined, seq: undefined, time: undefined };
+  const filters = [
+    { name: 'subject', value: search.subject, onRemove: () => go({ subject: undefined }) },
+    { name: search.cel ? 'expression' : 'text', value: search.q, onRemove: () => go({ q: undefined }) },
+    { name: 'from', value: search.seq ?? search.time, onRemove: () => go(fromLatest) },
+  ].flatMap(({ value, ...filter }) => (value ? [{ ...filter, value }] : []));
+  return (
+    <NoMatch title="No message matches" filters={filters} onClear={() => go({ ...fromLatest, subject: undefined, q: undefined })}>
+      {count(stream.state.messages)} messages are kept, {count(stream.state.first_seq)} to {count(stream.state.last_seq)}.
+    </NoMatch>
   );
 }

@@ -1,5 +1,5 @@
 import { Menu } from '@mantine/core';
-import { IconPencil, IconTrash, IconWashDrycleanOff } from '@tabler/icons-react';
+import { IconPencil, IconSend, IconTrash, IconWashDrycleanOff } from '@tabler/icons-react';
 import { Link, useNavigate, useParams, useSearch } from '@tanstack/react-router';
 import { useId, useState } from 'react';
 import { useQuery } from '../../api/use-query';
@@ -18,7 +18,7 @@ import { fullness, keepsWords, streamFinding } from '../../lib/stream-words';
 import { useDenied } from '../../frame/permissions';
 import { useHere } from '../../frame/here';
 import { GuardedLink } from '../../frame/GuardedLink';
-import { ButtonLink } from '../../ui/Button';
+import { Button, ButtonLink } from '../../ui/Button';
 import { TabList } from '../../ui/Code';
 import { CopyButton } from '../../ui/Copy';
 import { DangerDialog } from '../../ui/DangerDialog';
@@ -32,6 +32,9 @@ import { StateMark } from '../../ui/StateMark';
 import { SubjectList } from '../../ui/SubjectChip';
 import { Loading, Note, Reconnecting } from '../../ui/states';
 import { noteDone } from '../../ui/done-notes';
+import { emptyDraft } from '../../lib/messages/draft';
+import { exampleSubject } from '../../lib/snippets';
+import { PublishDialog, type Publishing } from '../messages/PublishDialog';
 import { OriginsSection } from '../origins/OriginsSection';
 import { CountersTab } from '../schedules/CountersTab';
 import { SchedulesTab } from '../schedules/SchedulesTab';
@@ -112,6 +115,9 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
   const refresh = useRefresh();
   const id = useId();
   const [dialog, setDialog] = useState<'purge' | 'delete' | null>(null);
+  const [publishing, setPublishing] = useState<Publishing | null>(null);
+  const own = stream.subjects[0];
+  const noPublish = useDenied('messages:write') ?? (own ? null : 'The stream has no subjects of its own.');
   const finding = streamFinding(stream);
   const hidden = { Schedules: !stream.allow_msg_schedules, Counters: !stream.allow_msg_counter } as Partial<Record<TabName, boolean>>;
   const tabs = (Object.keys(TABS) as TabName[]).filter((key) => !hidden[key]);
@@ -153,6 +159,10 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
         }
         actions={
           <>
+            <Button blocked={noPublish} onClick={() => setPublishing({ draft: emptyDraft(exampleSubject(own ?? '')) })}>
+              <IconSend size={15} stroke={1.6} aria-hidden="true" />
+              Publish
+            </Button>
             <CopyAs stream={stream} />
             <CopyTerraform kind="stream" object={stream} what={`stream ${name}`} />
             <GuardedLink needs="streams:write" to="/accounts/$account/streams/$stream/edit" params={{ account, stream: name }}>
@@ -207,7 +217,7 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
         }
       />
       <div role="tabpanel" style={{ paddingBottom: 22 }} id={`${id}-panel`} aria-labelledby={`${id}-${tab}`}>
-        {tab === 'Messages' ? <MessagesTab key={`${search.subject}/${search.seq}`} account={account} stream={stream} search={search} /> : null}
+        {tab === 'Messages' ? <MessagesTab account={account} stream={stream} search={search} onPublish={setPublishing} /> : null}
         {tab === 'Consumers' ? <ConsumersTab account={account} stream={stream} /> : null}
         {tab === 'Subjects' ? <SubjectsTab account={account} stream={stream} /> : null}
         {tab === 'Schedules' ? <SchedulesTab stream={stream} /> : null}
@@ -229,6 +239,7 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
           <ZoneVessels quorum={replicas} zoneOf={(node) => cluster.data?.nodes.find((entry) => entry.name === node)?.zone ?? null} />
         </Section>
       )}
+      {publishing ? <PublishDialog account={account} what={publishing} onClose={() => setPublishing(null)} /> : null}
       <PurgeDialog account={account} stream={stream} opened={dialog === 'purge'} onClose={() => setDialog(null)} />
       <DangerDialog
         opened={dialog === 'delete'}

@@ -46,7 +46,7 @@ public final class StatusViews {
         return out.put("last_seq", source.path("last_sequence").asText("0"));
     }
 
-    static ObjectNode consumer(JsonNode status) {
+    public static ObjectNode consumer(JsonNode status) {
         ObjectNode out =
                 texts(counts(status, "acks", "naks", "terms", "redeliveries"), status, "stall_reason", "stall_detail");
         out.set("counted_since", Views.time(status.path("counted_since")));
