@@ -5,7 +5,7 @@ import type { DeadLetterFilter } from './lib/dead-letters';
 import { bucketRoutes } from './routes/buckets';
 import { consumerRoutes } from './routes/consumers';
 import { credentials } from './routes/credentials';
-import { streamDetail } from './routes/messages';
+import { messageRoutes, streamDetail } from './routes/messages';
 import { linkRoutes } from './routes/links';
 import { account, stream, streams } from './routes/parents';
 import { streamCreate, streamEdit } from './routes/stream-forms';
@@ -185,6 +185,7 @@ const routeTree = root.addChildren([
     ]),
     ...bucketRoutes,
     deadLetters,
+    ...messageRoutes,
     ...linkRoutes,
     sharing,
     members,
