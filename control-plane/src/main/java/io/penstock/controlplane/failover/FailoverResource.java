@@ -27,7 +27,7 @@ import java.util.Locale;
 import java.util.Optional;
 
 /** A stream's mirror in another region. */
-@Path("/v1/accounts/{account}/streams/{stream}")
+@Path("/v1/accounts/{account}/streams")
 @Produces("application/json")
 @RunOnVirtualThread
 public class FailoverResource {
@@ -60,7 +60,7 @@ public class FailoverResource {
 
     @POST
     @Requires(Permission.STREAMS_WRITE)
-    @Path("/actions/mirror")
+    @Path("/{stream}/actions/mirror")
     @Consumes("application/json")
     public Response mirror(
             @PathParam("account") String account,
@@ -91,7 +91,7 @@ public class FailoverResource {
 
     @GET
     @Requires(Permission.STREAMS_READ)
-    @Path("/origin")
+    @Path("/{stream}/origin")
     public Response origin(@PathParam("account") String account, @PathParam("stream") String stream) {
         return Response.ok(promotions.origin(access.find(account, stream, Permission.STREAMS_READ)))
                 .build();
@@ -99,7 +99,7 @@ public class FailoverResource {
 
     @POST
     @Requires(Permission.STREAMS_WRITE)
-    @Path("/actions/promote")
+    @Path("/{stream}/actions/promote")
     @Consumes("application/json")
     public Response promote(
             @PathParam("account") String account,
