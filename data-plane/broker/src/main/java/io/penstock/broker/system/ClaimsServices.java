@@ -142,7 +142,7 @@ final class ClaimsServices {
             Optional<String> jwt = resolver.fetch(question.token(3));
             if (jwt.isPresent()) {
                 replies.raw(question, jwt.get().getBytes(StandardCharsets.US_ASCII));
-            } else if (broker.cluster().nodes().isEmpty()) {
+            } else if (broker.cluster().nodes().isEmpty() && !asksOtherRegions(filter)) {
                 replies.raw(question, EMPTY);
             } else {
                 // A node that has it must be heard first.
@@ -153,6 +153,11 @@ final class ClaimsServices {
             // Silence tells the asker to try elsewhere; an empty reply would say that there is no such account.
             LOG.error("looking up account {} failed", question.token(3), e);
         }
+    }
+
+    private boolean asksOtherRegions(ObjectNode filter) {
+        return (filter == null || !filter.has("cluster"))
+                && broker.regions().others().containsValue(true);
     }
 
     private void list(Question question) {
