@@ -4,6 +4,7 @@
 run_bench() {
   if [ "${1:-}" = terraform ]; then bench_terraform; return; fi
   if [ "${1:-}" = billing ]; then shift; bench_billing "$@"; return; fi
+  if [ "${1:-}" = console ]; then shift; bench_console "$@"; return; fi
   local jar=$ROOT/data-plane/benchmarks/target/penstock-benchmarks.jar
   install_go_tools
   [ -x "$SERVER_DIST/nats-server" ] || build_server
@@ -43,4 +44,21 @@ bench_terraform() {
 
 measure_terraform() {
   (cd "$ROOT/terraform" && TF_ACC=1 TF_ACC_TERRAFORM_PATH=$TERRAFORM "$GO" test -run '^$' -bench . -benchtime 1x -timeout 30m ./acceptance)
+}
+
+# The console with large data, on a stack of its own or the one that PENSTOCK_E2E_HOME names.
+bench_console() {
+  local scale=1 only=. usage="usage: ./penstock bench console [--scale 0.01] [--only search|keys|tail|connections|streams]"
+  while [ $# -gt 0 ]; do
+    case $1:${2:-} in
+      --scale:?*) scale=$2; shift 2 ;;
+      --only:?*) only="$2\$"; shift 2 ;;
+      -h:* | --help:*) say "$usage"; return ;;
+      *) die "$usage" ;;
+    esac
+  done
+  . "$ROOT/local-stack/src/main/sh/suites.sh"
+  install_go_tools; install_browser; install_clients; build_all
+  ulimit -n "$(ulimit -Hn)"
+  (cd "$ROOT/local-stack/e2e" && PENSTOCK_BENCH_SCALE=$scale npx playwright test -c bench --grep "$only")
 }
