@@ -127,6 +127,9 @@ func (s *Server) post(x *exchange) (int, map[string]any) {
 		}
 	}
 	s.complete(schema, body)
+	if schema == "EdgeSite" {
+		s.addSiteUser(body)
+	}
 	item := s.itemPath(schema, x, body)
 	made := &record{collection: x.path, schema: schema, body: body, version: 1}
 	if _, ok := body["etag"]; ok {
