@@ -1,7 +1,8 @@
 import { useState } from 'react';
 import { type EdgeSite, useCollect, useCreateEdgeSite, useIssueForSite } from '../api/edge-sites';
+import { useHere } from '../frame/here';
 import { useDenied } from '../frame/permissions';
-import { CheckField, PlainField } from '../ui/FormFields';
+import { CheckField, PlainField, SelectField } from '../ui/FormFields';
 import { FormDialog } from '../ui/FormDialog';
 import { CollectFields } from './CollectFields';
 import { incomplete, NO_COLLECTION, subjectsOf } from './words';
@@ -18,6 +19,8 @@ export function AddSiteDialog({ account, onClose, onAdded }: Props) {
   const [collects, setCollects] = useState(false);
   const [form, setForm] = useState(NO_COLLECTION);
   const [made, setMade] = useState<EdgeSite | null>(null);
+  const { home_region: home, regions } = useHere().account;
+  const [region, setRegion] = useState(home);
   const noStreams = useDenied('streams:write');
   const create = useCreateEdgeSite(account);
   const collect = useCollect();
@@ -30,7 +33,7 @@ export function AddSiteDialog({ account, onClose, onAdded }: Props) {
   };
   const add = async () => {
     call.clear();
-    let site = made ?? (await create.mutateAsync({ name: name.trim() }));
+    let site = made ?? (await create.mutateAsync({ name: name.trim(), ...(region === home ? {} : { region }) }));
     setMade(site);
     if (collects) {
       const stream = form.stream || form.edgeStream;
@@ -57,6 +60,14 @@ export function AddSiteDialog({ account, onClose, onAdded }: Props) {
       ) : (
         <PlainField label="Name" autoFocus placeholder="Shop Cologne" value={name} onChange={setName} />
       )}
+      {regions.length > 1 && !made ? (
+        <SelectField
+          label="Region that it connects to"
+          value={region}
+          onChange={setRegion}
+          options={regions.map((value) => ({ value, label: value }))}
+        />
+      ) : null}
       <CheckField checked={collects} onChange={setCollects} text="Collect a stream of the site into a stream here" />
       {collects ? <CollectFields form={form} onChange={setForm} /> : null}
     </FormDialog>
