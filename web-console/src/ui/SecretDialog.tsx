@@ -5,6 +5,8 @@ import { Command, CopyButton } from './Copy';
 import { Dialog } from './Dialog';
 
 interface Props {
+  /** For a secret that is not kept as a hash. */
+  lead?: string;
   title: React.ReactNode;
   /** The name of what is shown: "token". */
   what: string;
@@ -16,7 +18,7 @@ interface Props {
 }
 
 /** A secret that exists in this dialog only; it closes once the person says that it is stored. */
-export function SecretDialog({ title, what, secret, commands, onDone, children }: Props) {
+export function SecretDialog({ title, lead, what, secret, commands, onDone, children }: Props) {
   const [shown, setShown] = useState(false);
   const [stored, setStored] = useState(false);
   const [asked, setAsked] = useState(false);
@@ -29,7 +31,7 @@ export function SecretDialog({ title, what, secret, commands, onDone, children }
       easyToClose={false}
       closeLabel={stored ? 'Close' : 'Close, asks first'}
       title={title}
-      lead={`Copy it now. The ${what} is kept only as a hash, so it is never shown again.`}
+      lead={lead ?? `Copy it now. The ${what} is kept only as a hash, so it is never shown again.`}
       foot={
         <>
           <label className="check">
