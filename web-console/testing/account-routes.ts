@@ -1,5 +1,6 @@
 import { type Answer, type Call, Refusal } from './call';
 import { IDS, iso, newId } from './ids';
+import { changeRegions } from './region-routes';
 import type { TestingState } from './seed';
 import { readStream } from './stream-routes';
 import type { RateLimits } from '../src/api/types';
@@ -23,6 +24,9 @@ export class AccountRoutes {
       name,
       public_key: 'AD5Q2TZCL7LQNP4G6WEWPN5K6CXVDWQR4FDNQ5B4QPZ3CTB4XKJ7N6Y',
       state: settings.state,
+      home_region: this.state.regions.open[0],
+      regions: this.state.regions.open,
+      pending_regions: this.state.regions.pending,
       deletion_protection: settings.deletion_protection,
       default_permissions: settings.default_permissions,
       mappings: settings.mappings,
@@ -73,6 +77,7 @@ export class AccountRoutes {
     const dry = call.query.get('dry_run') === 'true';
     if (call.method === 'GET') return [200, this.body(IDS.account, this.state.accountName)];
     if (call.headers.get('if-match') !== `"v${settings.version}"`) throw new Refusal(412, 'version_mismatch', 'The account was changed meanwhile.');
+    if (call.method === 'PATCH' && !dry) changeRegions(this.state.regions, call);
     const until = iso(this.state.now() + 7 * 86_400_000);
     const affected = { accounts: 1, streams: this.state.streams.size, users: this.state.users.length, connections: this.state.connections };
     if (call.method === 'DELETE') {

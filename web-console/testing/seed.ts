@@ -1,3 +1,4 @@
+import { oneRegion, type RegionsState } from './region-routes';
 import { type AccessState, emptyAccess } from './access-state';
 import { type BillingState, emptyBilling } from './billing-state';
 import { IDS, iso } from './ids';
@@ -33,6 +34,7 @@ export interface TestingState {
   otherAccounts: { name: string; project: string }[];
   access: AccessState;
   billing: BillingState;
+  regions: RegionsState;
 }
 
 export interface TestingStream {
@@ -64,6 +66,7 @@ export function emptyState(now: () => number = () => Date.now()): TestingState {
     person,
     access: emptyAccess(now(), person),
     billing: emptyBilling(),
+    regions: oneRegion(),
     orgName: 'Meridian Freight',
     accountName: 'default',
     storageLimit: 10_000_000_000,

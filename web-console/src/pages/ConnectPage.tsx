@@ -76,6 +76,7 @@ export function ConnectPage() {
   const [streamName, setStreamName] = useState<string | null>(null);
   const [consumerName, setConsumerName] = useState<string | null>(null);
   const [language, setLanguage] = useState<Language>('CLI');
+  const [regionName, setRegionName] = useState<string | null>(null);
   const [act, setAct] = useState<Act>('publish');
 
   const active = useMemo(
@@ -89,7 +90,10 @@ export function ConnectPage() {
 
   if (info.isPending) return <Loading what="the addresses of your account" rows={3} />;
   if (!info.data) return <ErrorPanel page what="The addresses could not be read" error={asApiError(info.error)} onRetry={() => void info.refetch()} />;
-  const url = info.data.client_urls[0] ?? '';
+  const regions = info.data.regions;
+  const region = regions.find(({ name }) => name === regionName) ?? regions[0];
+  const addresses = region ?? info.data;
+  const url = addresses.client_urls[0] ?? '';
 
   return (
     <>
@@ -106,6 +110,12 @@ export function ConnectPage() {
       />
       <div className="connect-grid">
         <div>
+          {region && regions.length > 1 ? (
+            <div className="toolbar">
+              <Views label="Region" value={region.name} onChange={setRegionName} options={regions.map(({ name }) => ({ value: name, label: name }))} />
+              <span className="small ink3">Connect to the nearest region. Give a client the addresses of several, and it fails over by itself.</span>
+            </div>
+          ) : null}
           <div className="triple">
             <Select label="As user" value={user} none="no user yet" options={active.map((entry) => entry.name)} onChange={setUserName} />
             <Select label="Stream" value={stream} none="none: plain messages" options={streamList.map((entry) => entry.name)} onChange={(value) => { setStreamName(value); setConsumerName(null); }} />
@@ -139,14 +149,14 @@ export function ConnectPage() {
           </Section>
           <Section title="Addresses">
             <div className="stack">
-              {info.data.client_urls.length ? <div className="label">Clients</div> : null}
-              {info.data.client_urls.map((address) => (
+              {addresses.client_urls.length ? <div className="label">Clients</div> : null}
+              {addresses.client_urls.map((address) => (
                 <Command key={address} what="client address">
                   {address}
                 </Command>
               ))}
-              {info.data.websocket_urls.length ? <div className="label">WebSocket</div> : null}
-              {info.data.websocket_urls.map((address) => (
+              {addresses.websocket_urls.length ? <div className="label">WebSocket</div> : null}
+              {addresses.websocket_urls.map((address) => (
                 <Command key={address} what="WebSocket address">
                   {address}
                 </Command>

@@ -24,6 +24,8 @@ export const PROJECT: readonly Attribute[] = [needed('name'), description, text(
 export const ACCOUNT: readonly Attribute[] = [
   needed('name'),
   reference('project', 'project_id'),
+  text('home_region', { default: 'default' }),
+  list('regions', { when: ({ regions }) => Array.isArray(regions) && regions.length > 1 }),
   object('limits', [
     number('connections'),
     number('leaf_nodes'),

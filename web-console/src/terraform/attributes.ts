@@ -10,6 +10,8 @@ export interface Attribute {
   required?: boolean;
   /** What the server has where nothing is said. Empty lists, maps and texts are left out as well. */
   default?: string | number | boolean;
+  /** Left out unless this holds for the object. */
+  when?: (object: Record<string, unknown>) => boolean;
   attributes?: readonly Attribute[];
   /** Under what another resource is known that this one refers to; without it, under the value itself. */
   key?: (object: Record<string, unknown>) => string;
@@ -90,7 +92,7 @@ export function body(attributes: readonly Attribute[], object: Raw, references: 
   for (const attribute of attributes) {
     const raw = object[attribute.field ?? attribute.name];
     if (!attribute.required && (empty(raw) || same(attribute, raw))) continue;
-    if (raw === undefined || raw === null) continue;
+    if (raw === undefined || raw === null || attribute.when?.(object) === false) continue;
     const made = one(attribute, raw, references, object);
     if (made === null || (!attribute.required && empty(made))) continue;
     out[attribute.name] = made;

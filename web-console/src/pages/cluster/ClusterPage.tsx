@@ -6,6 +6,7 @@ import { count, plural } from '../../lib/format';
 import { byZone, nodeWords, zoneWords } from '../../lib/cluster';
 import { quorum } from '../../lib/quorum';
 import { GuardedLink } from '../../frame/GuardedLink';
+import { RegionOverview } from '../../regions/RegionOverview';
 import { Button } from '../../ui/Button';
 import { Views } from '../../ui/Field';
 import { Listing } from '../../ui/Listing';
@@ -30,6 +31,7 @@ export function ClusterPage() {
       empty={
         <>
           <PageHead tab="Cluster" title="Cluster" />
+          <RegionOverview accountId={account} />
           <Empty title="No stream, so no node to show">
             <p className="ink2">Here are the nodes and zones that carry this account’s streams, and how many losses each stream survives. What carries none of yours is not shown.</p>
             <GuardedLink needs="streams:write" look="primary" to="/accounts/$account/streams/~new" params={{ account }}>
@@ -73,6 +75,7 @@ function Detail({ account, cluster }: { account: string; cluster: Cluster }) {
           </>
         }
       />
+      <RegionOverview accountId={account} />
       {lost.length ? (
         <Note tone="fault" title={`${plural(streams(lost), 'stream')} cannot be written: fewer than a majority of the replicas are there.`}>
           Nothing that was acknowledged is lost. Writes go on once a majority is back; clients that publish get no answer until then.

@@ -6,6 +6,9 @@ import type { KvBucket, SourceStatus, Stream } from '../../api/types';
 import { useDenied } from '../../frame/permissions';
 import { count } from '../../lib/format';
 import { filtersFrom, lagWords, originFinding, originsOf, stallWords } from '../../lib/origin-words';
+import { useOpenRegions } from '../../regions/api';
+import { StreamRegion } from '../../regions/StreamRegion';
+import { TakeOverDialog } from '../../regions/TakeOverDialog';
 import { Button } from '../../ui/Button';
 import { Section } from '../../ui/Page';
 import { StateMark } from '../../ui/StateMark';
@@ -14,8 +17,19 @@ import { PromoteDialog } from './PromoteDialog';
 
 const FIRST_SHOWN = 10;
 
-/** How far a stream or KV bucket has copied each origin. Nothing is shown for one that has none. */
+/** Where a stream's messages come from and are copied to: its region, and its origins. */
 export function OriginsSection({ of }: { of: Stream | KvBucket }) {
+  return (
+    <>
+      {'history' in of ? null : <StreamRegion stream={of} />}
+      <Origins of={of} />
+    </>
+  );
+}
+
+/** How far a stream or KV bucket has copied each origin. Nothing is shown for one that has none. */
+function Origins({ of }: { of: Stream | KvBucket }) {
+  const acrossRegions = useOpenRegions(of.account_id).length > 1;
   const [all, setAll] = useState(false);
   const [promoting, setPromoting] = useState(false);
   const no = useDenied('history' in of ? 'kv:write' : 'streams:write');
@@ -62,7 +76,11 @@ export function OriginsSection({ of }: { of: Stream | KvBucket }) {
           <Button onClick={() => setAll(true)}>Show all {count(origins.length)}</Button>
         </div>
       ) : null}
-      {promoting ? <PromoteDialog mirror={of} onClose={() => setPromoting(false)} /> : null}
+      {!promoting ? null : acrossRegions && !('history' in of) && !of.mirror?.external ? (
+        <TakeOverDialog mirror={of} onClose={() => setPromoting(false)} />
+      ) : (
+        <PromoteDialog mirror={of} onClose={() => setPromoting(false)} />
+      )}
     </Section>
   );
 }

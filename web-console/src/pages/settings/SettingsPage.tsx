@@ -9,6 +9,7 @@ import { dateTime } from '../../lib/format';
 import { usePrefs } from '../../lib/prefs';
 import { slugProblem } from '../../lib/roles';
 import { useCall } from '../../lib/use-call';
+import { RegionsSection } from '../../regions/RegionsSection';
 import { Button } from '../../ui/Button';
 import { Copyable } from '../../ui/Copyable';
 import { FormDialog } from '../../ui/FormDialog';
@@ -52,6 +53,7 @@ export function SettingsPage() {
             }
           />
           <General account={account} blocked={no} />
+          <RegionsSection account={account} blocked={no} />
           <ReplicasSection project={project} />
           <LimitsSection account={account} blocked={no} />
           <RateLimitsSection account={account} blocked={no} />

@@ -27,7 +27,7 @@ interface Props {
 export function overlapOf(subjects: readonly string[], others: readonly Stream[]): { subject: string; stream: string } | null {
   for (const subject of subjects) {
     for (const other of others) {
-      if (!other.mirror && other.subjects.some((kept) => subjectsOverlap(subject, kept))) return { subject, stream: other.name };
+      if (!other.mirror && !other.superseded_by && other.subjects.some((kept) => subjectsOverlap(subject, kept))) return { subject, stream: other.name };
     }
   }
   return null;

@@ -1,5 +1,6 @@
 import { textProps, unitProps } from '../../lib/form-input';
 import type { StreamForm } from '../../lib/stream-form';
+import { RegionField } from '../../regions/RegionField';
 import { Choice } from '../../ui/Field';
 import { CheckField, Locked, More, TextField } from '../../ui/FormFields';
 import { MediumField, NodeTagsField, ReplicasField } from './SharedFields';
@@ -31,10 +32,10 @@ export function StorageAndBehaviour({ form, editing }: Props) {
         <h2>Storage</h2>
         <div>
           <MediumField value={values.storage} onChange={(value) => form.setFieldValue('storage', value)} fixed={editing ? 'Fixed: stored messages do not move between disk and memory.' : null} />
+          <RegionField value={values.placementCluster} onChange={(value) => form.setFieldValue('placementCluster', value)} editing={editing !== undefined} error={form.errors.placementCluster} />
           <ReplicasField value={values.replicas} onChange={setReplicas} of="stream" />
           {check('compress', 'Compress on disk (s2)', 'Does not change what clients see.')}
-          <More title="Placement, persistence, first sequence" open={values.placementCluster !== '' || values.placementTags.length > 0 || values.persist === 'async' || (!editing && values.firstSeq !== '')}>
-            <TextField form={form} path="placementCluster" label="Cluster" mono optional help="Empty lets the broker choose." />
+          <More title="Placement, persistence, first sequence" open={values.placementTags.length > 0 || values.persist === 'async' || (!editing && values.firstSeq !== '')}>
             <NodeTagsField tags={values.placementTags} onChange={(tags) => form.setFieldValue('placementTags', tags)} />
             {editing ? (
               <Locked label="Persistence" value={values.persist} why={stays} />

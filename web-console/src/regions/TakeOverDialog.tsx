@@ -1,0 +1,61 @@
+import { useState } from 'react';
+import { asApiError } from '../api/error';
+import type { Stream } from '../api/types';
+import { count } from '../lib/format';
+import { SubjectInput } from '../pages/streams/SubjectInput';
+import { DangerDialog, type ImpactRow } from '../ui/DangerDialog';
+import { noteDone } from '../ui/done-notes';
+import { ErrorLine } from '../ui/ErrorPanel';
+import { Field } from '../ui/Field';
+import { Note } from '../ui/states';
+import { type MirrorOrigin, useMirrorOrigin, useTakeOver } from './api';
+
+const TITLES: Record<MirrorOrigin['state'], string> = {
+  reachable: 'The mirror is behind.',
+  unreachable: 'The origin may hold messages that the mirror lacks.',
+  deleted: 'The origin is deleted.',
+};
+
+function impactOf(origin: MirrorOrigin | undefined): ImpactRow[] {
+  if (!origin) return [{ what: 'Messages behind', figure: 'asking the origin' }];
+  const unreachable = origin.state === 'unreachable';
+  return [
+    { what: `Origin ${origin.name}`, figure: origin.state, more: origin.region ? `in ${origin.region}` : null },
+    { what: 'Messages behind', figure: unreachable ? `${count(origin.lag)} or more` : count(origin.lag) },
+    { what: 'Copied up to sequence', figure: count(origin.mirror_last_seq) },
+  ];
+}
+
+/** Promotes a mirror into the place of its origin in the same account. */
+export function TakeOverDialog({ mirror, onClose }: { mirror: Stream; onClose: () => void }): React.ReactElement {
+  const [subjects, setSubjects] = useState<string[]>([]);
+  const origin = useMirrorOrigin(mirror);
+  const takeOver = useTakeOver(mirror);
+  return (
+    <DangerDialog
+      opened
+      onClose={onClose}
+      act="Promote mirror"
+      name={mirror.name}
+      impact={impactOf(origin.data)}
+      consequence="It stops copying and takes over the origin’s subjects. The origin keeps its messages and takes no more. Consumers are not copied, and it cannot become a mirror again."
+      onConfirm={async () => {
+        const left = (await takeOver.mutateAsync(subjects)).origin;
+        const behind = left?.state === 'reachable' ? left.warning : null;
+        noteDone([`Mirror ${mirror.name} promoted.`, behind].filter(Boolean).join(' '));
+      }}
+    >
+      {origin.data?.warning ? (
+        <Note tone={origin.data.state === 'unreachable' ? 'fault' : 'watch'} title={TITLES[origin.data.state]}>
+          {origin.data.warning}
+        </Note>
+      ) : null}
+      {origin.error && !takeOver.isSuccess ? <ErrorLine error={asApiError(origin.error)} /> : null}
+      <Field label="Subjects" optional help="Empty takes those of the origin.">
+        {(id, described) => (
+          <SubjectInput id={id} describedBy={described} subjects={subjects} wrong={false} onChange={setSubjects} />
+        )}
+      </Field>
+    </DangerDialog>
+  );
+}

@@ -1,0 +1,99 @@
+import { api, body } from '../api/client';
+import { useAccount, useLiveInterval } from '../api/queries';
+import type { components } from '../api/schema';
+import type { Account, Stream } from '../api/types';
+import { useQuery } from '../api/use-query';
+import { useWrite } from '../api/use-write';
+
+type Schemas = components['schemas'];
+export type Region = Schemas['Region'];
+export type MirrorOrigin = Schemas['MirrorOrigin'];
+export type RegionChange = Pick<Schemas['AccountPatch'], 'home_region' | 'regions'>;
+
+const STREAMS = ['streams', 'stream', 'stream-summaries', 'cluster', 'account'];
+const MERGE_PATCH = { 'Content-Type': 'application/merge-patch+json' };
+const STREAM_PATH = '/v1/accounts/{account}/streams/{stream}';
+
+/** The service's regions; none while they are not known. Their health is read again only where there are several. */
+export function useRegions(): Region[] {
+  const live = useLiveInterval();
+  const query = useQuery({
+    queryKey: ['regions'],
+    queryFn: async () => body(await api.GET('/v1/regions')).data,
+    refetchInterval: ({ state }) => (state.data?.length === 1 ? false : live),
+  });
+  return query.data ?? [];
+}
+
+/** The names of the regions in which an account is open, its home first. */
+export function useOpenRegions(account: string): string[] {
+  return useAccount(account).data?.regions ?? [];
+}
+
+export function useChangeRegions(account: Account) {
+  return useWrite({
+    changes: ['account', 'tree', 'connect-info'],
+    send: (change: RegionChange) =>
+      api.PATCH('/v1/accounts/{account}', {
+        params: { path: { account: account.id }, header: { 'If-Match': account.etag } },
+        body: change,
+        headers: MERGE_PATCH,
+      }),
+  });
+}
+
+const pathOf = (stream: Stream) => ({ account: stream.account_id, stream: stream.name });
+
+export function useCreateMirror(origin: Stream) {
+  return useWrite({
+    changes: STREAMS,
+    send: (mirror: Schemas['RegionMirrorCreate'], header) =>
+      api.POST(`${STREAM_PATH}/actions/mirror`, { params: { path: pathOf(origin), header }, body: mirror }),
+  });
+}
+
+/** Read every two seconds, because a person is about to decide by it. */
+export function useMirrorOrigin(mirror: Stream) {
+  return useQuery({
+    queryKey: ['mirror-origin', mirror.account_id, mirror.name],
+    queryFn: async () => body(await api.GET(`${STREAM_PATH}/origin`, { params: { path: pathOf(mirror) } })),
+    refetchInterval: 2_000,
+    gcTime: 0,
+  });
+}
+
+export function useTakeOver(mirror: Stream) {
+  return useWrite({
+    changes: STREAMS,
+    send: async (subjects: string[], header) =>
+      body(
+        await api.POST(`${STREAM_PATH}/actions/promote`, {
+          params: { path: pathOf(mirror), header },
+          body: subjects.length ? { subjects } : {},
+        }),
+      ),
+  });
+}
+
+/** One region's stream of a name that two regions have. */
+export function useCopy(stream: Stream, region: string) {
+  return useQuery({
+    queryKey: ['stream', stream.account_id, stream.name, 'in', region],
+    queryFn: async () => body(await api.GET(STREAM_PATH, { params: { path: pathOf(stream), query: { region } } })),
+  });
+}
+
+/** Deletes one region's stream for good. The person has typed its name, so its protection is taken off first. */
+export function useDeleteCopy() {
+  return useWrite({
+    changes: STREAMS,
+    send: async (copy: Stream) => {
+      const params = { path: pathOf(copy), query: { region: copy.region ?? '' }, header: { 'If-Match': copy.etag } };
+      if (copy.deletion_protection) {
+        const change = { params, body: { deletion_protection: false }, headers: MERGE_PATCH };
+        params.header['If-Match'] = (body(await api.PATCH(STREAM_PATH, change)) as Stream).etag;
+      }
+      await api.DELETE(STREAM_PATH, { params: { ...params, query: { ...params.query, permanent: true } } });
+    },
+  });
+}

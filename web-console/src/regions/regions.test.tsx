@@ -1,0 +1,28 @@
+import { screen, within } from '@testing-library/react';
+import { expect, it } from 'vitest';
+import { region } from '../../testing/region-routes';
+import { renderApp } from '../../testing/render-app';
+import { emptyState, IDS, type TestingState } from '../../testing/seed';
+
+const A = `/accounts/${IDS.account}`;
+
+function twoRegions(open: string[], west: 'up' | 'down' = 'up'): TestingState {
+  const all = [region('east', 4222), region('west', 4223, west)];
+  return { ...emptyState(), regions: { all, open, pending: west === 'down' ? ['west'] : [] } };
+}
+
+it('opens an account to another region', async () => {
+  const { state, user } = renderApp(`${A}/settings`, twoRegions(['east']));
+  await user.click(await screen.findByLabelText('Open: region west'));
+  await user.click(within(await screen.findByRole('dialog')).getByText('Open'));
+  await screen.findByLabelText('Close: region west');
+  expect(state.regions.open).toEqual(['east', 'west']);
+});
+
+it('gives the addresses of the chosen region, and says that it is unreachable and behind', async () => {
+  const { user } = renderApp(`${A}/connect`, twoRegions(['east', 'west'], 'down'));
+  await user.click(await screen.findByText('west', { selector: 'button' }));
+  expect(screen.getByRole('tabpanel').textContent).toContain('nats://127.0.0.1:4223');
+  await screen.findByText('Region west is unreachable.');
+  expect(screen.getByText(/does not have the latest settings and revocations/)).toBeTruthy();
+});
