@@ -22,7 +22,7 @@ import (
 func All() []func() action.Action {
 	var out []func() action.Action
 	for _, each := range []*call{rotateCredential(), rotateSigningKey(), purgeStream(), pauseConsumer(), resumeConsumer(), restore(),
-		redriveDeadLetters(), acceptStreamOffer()} {
+		redriveDeadLetters(), acceptStreamOffer(), mirrorStream(), promoteMirror()} {
 		out = append(out, func() action.Action { return &invocation{call: each} })
 	}
 	return out
@@ -38,6 +38,8 @@ type call struct {
 	request func(config kind.Values) (string, api.Object, error)
 	// report says what was done.
 	report func(answer api.Object) string
+	// warn gives what the user must know beyond that, or ""; it may be nil.
+	warn func(answer api.Object) string
 }
 
 type invocation struct {
@@ -97,6 +99,12 @@ func (i *invocation) Invoke(ctx context.Context, req action.InvokeRequest, resp 
 		return
 	}
 	resp.SendProgress(action.InvokeProgressEvent{Message: i.call.report(answer.Body)})
+	if i.call.warn == nil {
+		return
+	}
+	if warning := i.call.warn(answer.Body); warning != "" {
+		resp.Diagnostics.AddWarning("After "+i.call.name, warning)
+	}
 }
 
 func text(required bool, doc string) schema.StringAttribute {

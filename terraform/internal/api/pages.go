@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"fmt"
 	"iter"
 	"maps"
 	"net/url"
@@ -23,6 +24,11 @@ func (c *Client) Pages(ctx context.Context, path string, query url.Values) iter.
 			page, err := c.Get(ctx, path, asked)
 			if err != nil {
 				yield(nil, err)
+				return
+			}
+			// A configuration would take what the list lacks for deleted.
+			if missing, _ := page["missing_regions"].([]any); len(missing) > 0 {
+				yield(nil, fmt.Errorf("%s is incomplete: the regions %v cannot be reached", path, missing))
 				return
 			}
 			items, _ := page["data"].([]any)

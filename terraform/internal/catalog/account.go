@@ -28,6 +28,10 @@ var Account = &engine.Kind{
 		slug("Name, unique in the project"),
 		{Name: "project", Field: "project_id", Type: kind.String, Mode: kind.Follow, Unset: kind.Kept, Change: kind.Refused, Doc: "Id of the project; default: the provider's",
 			Remedy: "Add another account in the other project and move clients and data to it."},
+		{Name: "home_region", Type: kind.String, Mode: kind.Follow, Unset: kind.Kept,
+			Doc: "Where streams and buckets are made unless `placement.cluster` says otherwise; default: the first region that is up. Changing it moves no stream"},
+		{Name: "regions", Type: kind.Set, Mode: kind.Follow, Unset: kind.ByServer,
+			Doc: "Where clients may connect and streams may be stored, the home included; default: the home alone. A region that stores streams cannot be closed"},
 		limits(),
 		rateLimits("Rates below the plan's; -1 follows the plan"),
 		permissions("default_permissions", "What users may do whose group says nothing"),
@@ -116,9 +120,23 @@ func mappings() kind.Attr {
 }
 
 func validateAccount(config kind.Values) []engine.Fault {
+	if home, ok := config["home_region"].(string); ok && lacksText(config["regions"], home) {
+		return []engine.Fault{{Attr: "regions", Text: "`regions` must include the home region " + home + "."}}
+	}
 	limits, _ := config["limits"].(kind.Values)
 	if known(limits, "jetstream") && known(limits, "tiers") {
 		return []engine.Fault{{Attr: "limits", Text: "`jetstream` and `tiers` exclude each other: an account has one limit for all its streams, or one for each number of replicas."}}
 	}
 	return nil
+}
+
+// lacksText tells whether a collection is known in full and does not have the text.
+func lacksText(collection any, wanted string) bool {
+	items, ok := collection.([]any)
+	for _, item := range items {
+		if text, known := item.(string); !known || text == wanted {
+			return false
+		}
+	}
+	return ok
 }

@@ -13,12 +13,13 @@ func Data() []*engine.Data {
 		engine.ListOf(Project, "projects", "All projects of an organisation."),
 		engine.DataOf(Account, "An account, by id or by name in its project."),
 		engine.ListOf(Account, "accounts", "All accounts of a project."),
-		engine.DataOf(Stream, "A stream with what it holds.", streamState()),
-		engine.ListOf(Stream, "streams", "All streams of an account, those of buckets left out.", streamState()),
+		engine.DataOf(Stream, "A stream with what it holds.", streamState(), region()),
+		engine.ListOf(Stream, "streams", "All streams of an account, those of buckets left out.", streamState(), region()),
 		engine.DataOf(Consumer, "A consumer of a stream with its position.", consumerState()...),
 		engine.ListOf(Consumer, "consumers", "All consumers of a stream.", consumerState()...),
 		engine.ListOf(User, "users", "All users of an account."),
 		connectionInfo(),
+		regions(),
 		currentPrincipal(),
 		permissionCheck(),
 		plans(),
@@ -30,6 +31,26 @@ func Data() []*engine.Data {
 
 func computed(name string, kindOf kind.Type, doc string) kind.Attr {
 	return kind.Attr{Name: name, Type: kindOf, Mode: kind.Computed, Doc: doc}
+}
+
+func region() kind.Attr {
+	return computed("region", kind.String, "The region that stores it")
+}
+
+func regionURLs() []kind.Attr {
+	return []kind.Attr{
+		computed("name", kind.String, "Name"),
+		computed("client_urls", kind.List, "Addresses of the NATS protocol"),
+		computed("websocket_urls", kind.List, "Addresses of NATS over WebSocket"),
+		computed("leaf_urls", kind.List, "Addresses for leaf nodes"),
+	}
+}
+
+func regions() *engine.Data {
+	return engine.PlainData("regions", "The regions of the service.", "/v1/regions", nil, []kind.Attr{
+		{Name: "regions", Field: "data", Type: kind.Objects, Mode: kind.Computed, Doc: "The default region is first",
+			Attrs: append(regionURLs(), computed("state", kind.String, "`up`, `down` or `unknown`"))},
+	})
 }
 
 func streamState() kind.Attr {
@@ -62,6 +83,8 @@ func connectionInfo() *engine.Data {
 		computed("tls_required", kind.Bool, "Whether only TLS is accepted"),
 		computed("account_public_key", kind.String, "The account's public nkey"),
 		computed("server_version", kind.String, "Version of the broker; null when none has answered yet"),
+		computed("jetstream_domain", kind.String, "By which leaf nodes reach the streams"),
+		{Name: "regions", Type: kind.Objects, Mode: kind.Computed, Doc: "Where the account is open, its home first. The addresses above are those of the home", Attrs: regionURLs()},
 	})
 }
 

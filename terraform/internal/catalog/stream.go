@@ -104,7 +104,7 @@ func replaceDeleted() kind.Attr {
 
 func placement() kind.Attr {
 	return kind.Attr{Name: "placement", Type: kind.Object, Mode: kind.Follow, Unset: kind.ByMember, Doc: "Where its replicas lie", Attrs: []kind.Attr{
-		text("cluster", "Name of the cluster"),
+		text("cluster", "The region. It must be among the account's `regions`, and cannot be changed; default: the account's home"),
 		{Name: "tags", Type: kind.List, Mode: kind.Follow, Doc: "Tags that a server must have"},
 	}}
 }

@@ -1,0 +1,70 @@
+package actions
+
+import (
+	"fmt"
+
+	"github.com/hashicorp/terraform-plugin-framework/action/schema"
+	"github.com/hashicorp/terraform-plugin-framework/types"
+
+	"github.com/penstock/terraform-provider-penstock/internal/api"
+	"github.com/penstock/terraform-provider-penstock/internal/check"
+	"github.com/penstock/terraform-provider-penstock/internal/engine"
+	"github.com/penstock/terraform-provider-penstock/internal/kind"
+)
+
+func mirrorStream() *call {
+	return &call{
+		name: "mirror_stream",
+		doc:  "Makes a mirror of a stream in another region, with the stream's limits and replicas. Import it as a `penstock_stream` to manage it.",
+		attrs: map[string]schema.Attribute{
+			"account": ofAccount(),
+			"stream":  text(true, "Name of the stream."),
+			"region":  text(true, "Another of the account's `regions`."),
+			"name":    ruled(false, "Name of the mirror; default: the stream's, `_` and the region in upper case.", kind.Attr{Name: "name", Check: check.StreamName}),
+		},
+		request: func(config kind.Values) (string, api.Object, error) {
+			path, err := engine.Expand("/v1/accounts/{account}/streams/{stream}/actions/mirror", config)
+			if err != nil {
+				return "", nil, err
+			}
+			body, err := fields(config, kind.Attr{Name: "region"}, kind.Attr{Name: "name"})
+			return path, body, err
+		},
+		report: func(answer api.Object) string {
+			return fmt.Sprintf("Made the mirror %s in %s.", api.Text(answer, "name"), api.Text(answer, "region"))
+		},
+	}
+}
+
+func promoteMirror() *call {
+	return &call{
+		name: "promote_mirror",
+		doc: "Lets a mirror take the place of its origin, also while the origin's region is unreachable. **What it has not copied stays in the origin only**; a warning says so. " +
+			"If the mirror is a `penstock_stream`, replace its `mirror` by `subjects` afterwards.",
+		attrs: map[string]schema.Attribute{
+			"account":  ofAccount(),
+			"stream":   text(true, "Name of the mirror."),
+			"subjects": schema.ListAttribute{Optional: true, ElementType: types.StringType, MarkdownDescription: "Its subjects from now on; default: those of the origin."},
+		},
+		request: func(config kind.Values) (string, api.Object, error) {
+			path, err := engine.Expand("/v1/accounts/{account}/streams/{stream}/actions/promote", config)
+			if err != nil {
+				return "", nil, err
+			}
+			body, err := fields(config, kind.Attr{Name: "subjects", Type: kind.List})
+			return path, body, err
+		},
+		report: func(answer api.Object) string {
+			stream, _ := answer["stream"].(api.Object)
+			origin, _ := answer["origin"].(api.Object)
+			if origin == nil {
+				return api.Text(stream, "name") + " was promoted before."
+			}
+			return fmt.Sprintf("Promoted %s; it had copied up to sequence %s.", api.Text(stream, "name"), api.Text(origin, "mirror_last_seq"))
+		},
+		warn: func(answer api.Object) string {
+			origin, _ := answer["origin"].(api.Object)
+			return api.Text(origin, "warning")
+		},
+	}
+}
