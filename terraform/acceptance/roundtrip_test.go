@@ -42,6 +42,7 @@ resource "penstock_signing_key_group" "g" {
   name        = "services"
   description = "all services"
   scope = {
+    presets          = [{ kind = "consume", stream = "ORDERS" }, { kind = "respond", subjects = ["prices.get"] }]
     publish          = { allow = ["orders.>", "$JS.API.>"], deny = ["orders.x"] }
     subscribe        = { allow = ["_INBOX.>"] }
     responses        = { max = 3, ttl = "90s" }
@@ -172,6 +173,10 @@ resource "penstock_import" "i" {
   type           = "service"
   subject        = "ask.>"
   local_subject  = "theirs.>"
+}
+resource "penstock_edge_site" "e" {
+  account = penstock_account.b.id
+  name    = "shop-7"
 }
 resource "penstock_service_account" "s" {
   name        = "ci-SUFFIX"

@@ -10,6 +10,7 @@ import { OrgRoutes } from './org-routes';
 import { SharingRoutes } from './sharing-routes';
 import { passwordReset, signUp } from './signup-routes';
 import { linkAnswer } from './link-routes';
+import { connectInfo, regionList } from './region-routes';
 import { StaffRoutes } from './staff-routes';
 import { StreamRoutes } from './stream-routes';
 import type { Account } from '../src/api/types';
@@ -114,6 +115,8 @@ export class TestingApi {
         return [200, this.me()];
       case 'orgs':
         return this.billing.org(call) ?? this.orgs(call);
+      case 'regions':
+        return regionList(this.state);
       case 'plans':
         return this.billing.plans();
       case 'staff':
@@ -256,16 +259,7 @@ export class TestingApi {
       case 'operations':
         return page(this.state.access.operations);
       case 'connect-info':
-        return [
-          200,
-          {
-            client_urls: ['nats://127.0.0.1:4222'],
-            websocket_urls: ['ws://127.0.0.1:9222'],
-            tls_required: false,
-            account_public_key: 'AD5Q2TZCL7LQNP4G6WEWPN5K6CXVDWQR4FDNQ5B4QPZ3CTB4XKJ7N6Y',
-            server_version: '2.15.3',
-          },
-        ];
+        return connectInfo(this.state);
       case 'onboarding':
         if (name === 'dismiss') this.state.dismissed = true;
         return [200, this.onboarding()];

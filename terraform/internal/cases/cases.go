@@ -177,6 +177,7 @@ var Kinds = []Case{
   keepers = { version = "2" }
   overlap = "1h"
 }`, Ignore: []string{"jwt", "keepers", "overlap", "state"}},
+	edgeSite,
 	{Name: "user_revocation", First: `resource "penstock_user_revocation" "x" {
   account = penstock_account.a.id
   public_key = "` + UserKey + `"

@@ -6,6 +6,6 @@ import "github.com/penstock/terraform-provider-penstock/internal/engine"
 func All() []*engine.Kind {
 	return []*engine.Kind{
 		Project, Account, SigningKeyGroup, User, Credential, UserRevocation, Stream, Consumer, KvBucket, KvEntry, ObjectBucket,
-		Export, Share, Import, StreamShare, ServiceAccount, APIToken, RoleAssignment, BillingProfile, Subscription, Budget,
+		Export, Share, Import, StreamShare, EdgeSite, ServiceAccount, APIToken, RoleAssignment, BillingProfile, Subscription, Budget,
 	}
 }

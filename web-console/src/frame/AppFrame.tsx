@@ -6,6 +6,7 @@ import { AccountBanner } from './Banner';
 import { Entrance, NoEntry } from './Entrance';
 import { type Here, HereProvider, useHere } from './here';
 import { NavBody } from './Nav';
+import { RegionNotice } from '../regions/RegionNotice';
 import { openPalette } from './palette-store';
 import { useAllowedIn } from './permissions';
 import { Shell } from './Shell';
@@ -48,7 +49,12 @@ export function AccountShell({ here, orgWide = false }: { here: Here; orgWide?: 
           navLabel="Account"
           nav={(onGo) => <NavBody onGo={onGo} />}
           place={orgWide ? <li>{here.org.name}</li> : <AccountPlace />}
-          banner={<AccountBanner orgWide={orgWide} />}
+          banner={
+            <>
+              <AccountBanner orgWide={orgWide} />
+              {orgWide ? null : <RegionNotice accountId={account} />}
+            </>
+          }
           onPalette={openPalette}
         />
         <Suspense>

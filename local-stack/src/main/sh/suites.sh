@@ -4,7 +4,7 @@
 . "$ROOT/local-stack/src/main/sh/lint.sh"
 . "$ROOT/local-stack/src/main/sh/skips.sh"
 
-SUITES="quick lint wire provider services faults console acceptance e2e chaos shots terraform"
+SUITES="quick lint wire provider services faults console acceptance e2e chaos shots regions terraform"
 
 suite_help() {
   cat <<'EOF'
@@ -27,6 +27,7 @@ A test that lacks a tool or a right is named and left out; with CI=true it fails
 
 Longer, on request:
   shots     pictures of every page on the whole stack, at two widths, light and dark, into local-stack/e2e/shots
+  regions   two regions of one node each, in a browser: open an account to both, revoke, mirror, kill one, promote, return
   terraform the provider with Terraform 1.11 and 1.15, against the API document and against the real stack, with 500
             streams
 EOF
@@ -155,6 +156,11 @@ suite_e2e() {
   (cd "$ROOT/local-stack/e2e" && npm test)
 }
 
+suite_regions() {
+  install_go_tools; install_browser; install_clients; build_all
+  (cd "$ROOT/local-stack/e2e" && npm run regions)
+}
+
 suite_shots() {
   install_go_tools; install_browser; install_clients; build_all
   (cd "$ROOT/local-stack/e2e" && npm run shots)
@@ -188,7 +194,7 @@ install_for() {
       quick | acceptance | terraform) install_go_tools ;;
       services) install_stripe_mock ;;
       wire | faults) install_go_tools; if [ "$(id -u)" = 0 ]; then install_fault_tools; fi ;;
-      console | e2e | shots) install_browser; install_console_packages ;;
+      console | e2e | shots | regions) install_browser; install_console_packages ;;
       chaos) if [ "$(id -u)" = 0 ]; then install_fault_tools; fi ;;
     esac
   done

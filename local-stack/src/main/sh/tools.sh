@@ -119,7 +119,8 @@ EOF
 
 # Sets TERRAFORM to the newest one, TERRAFORM_1_11 to the oldest that knows write-only attributes.
 install_terraform() {
-  export CHECKPOINT_DISABLE=1 TF_CLI_CONFIG_FILE=
+  # The tests start Terraform thousands of times, and a run ends before it needs to collect garbage.
+  export CHECKPOINT_DISABLE=1 TF_CLI_CONFIG_FILE= GOGC=400
   TERRAFORM=$(terraform_of "$TERRAFORM_NEW")
   case "$(terraform version 2>/dev/null | head -n 1)" in
     "Terraform v1.11."*) TERRAFORM_1_11=$(command -v terraform) ;;

@@ -6,17 +6,20 @@ import { treeQuery } from '../../api/queries';
 import type { Account, Project } from '../../api/types';
 import { useWrite } from '../../api/use-write';
 import { slugProblem } from '../../lib/slug';
+import { useRegions } from '../../regions/api';
 import { noteDone } from '../../ui/done-notes';
 import { FormDialog } from '../../ui/FormDialog';
-import { PlainField } from '../../ui/FormFields';
+import { PlainField, SelectField } from '../../ui/FormFields';
 
 export function AccountDialog({ project, onClose }: { project: Project; onClose: () => void }): React.ReactElement {
   const navigate = useNavigate();
   const client = useQueryClient();
   const [name, setName] = useState('');
+  const regions = useRegions();
+  const [home, setHome] = useState('');
   const create = useWrite({
     changes: ['projects', 'limits'],
-    send: async (form: { name: string }, header) => {
+    send: async (form: { name: string; home_region?: string }, header) => {
       const account = body(
         await api.POST('/v1/projects/{project}/accounts', {
           params: { path: { project: project.id }, header },
@@ -41,7 +44,7 @@ export function AccountDialog({ project, onClose }: { project: Project; onClose:
       act="Create account"
       blocked={slugProblem(name)}
       call={create.call}
-      onSubmit={() => create.mutate({ name }, { onSuccess: open })}
+      onSubmit={() => create.mutate({ name, ...(home ? { home_region: home } : {}) }, { onSuccess: open })}
     >
       <PlainField
         label="Name"
@@ -52,6 +55,18 @@ export function AccountDialog({ project, onClose }: { project: Project; onClose:
         onChange={setName}
         error={name ? slugProblem(name) : null}
       />
+      {regions.length > 1 ? (
+        <SelectField
+          label="Home region"
+          mono
+          value={home}
+          onChange={setHome}
+          options={[
+            { value: '', label: 'The service’s default' },
+            ...regions.map((region) => ({ value: region.name, label: region.name })),
+          ]}
+        />
+      ) : null}
     </FormDialog>
   );
 }
