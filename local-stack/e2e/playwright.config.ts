@@ -21,6 +21,8 @@ export default defineConfig({
   use: { ...browser, actionTimeout: 60_000, trace: { mode: 'retain-on-failure', screenshots: false, sources: false }, screenshot: 'only-on-failure', viewport: { width: 1440, height: 900 } },
   projects: [
     { name: 'journeys', testMatch: /.*\.spec\.ts/ },
+    // Needs a stack with two regions: npm run regions.
+    { name: 'regions', testMatch: /.*\.regions\.ts/ },
     { name: 'shots', testMatch: /.*\.shots\.ts/ },
   ],
 });

@@ -24,6 +24,8 @@ interface Addresses {
   websocket: string;
   monitor: string;
   mail: string;
+  leaf: string;
+  regions: { name: string; client: string; monitor: string }[];
 }
 
 interface Status extends Addresses {
@@ -57,4 +59,9 @@ export function up(): void {
 /** Loses a broker node, or brings it back. */
 export function node(act: 'kill' | 'isolate' | 'start', name: string): void {
   execFileSync(penstock, ['node', act, name, '--home', home()], { stdio: 'inherit' });
+}
+
+/** Loses all nodes of a region, or brings them back. */
+export function region(act: 'kill' | 'isolate' | 'start', name: string): void {
+  execFileSync(penstock, ['region', act, name, '--home', home()], { stdio: 'inherit' });
 }
