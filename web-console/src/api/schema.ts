@@ -6058,7 +6058,7 @@ export interface components {
              * @enum {string}
              */
             state: "fault" | "watch" | "held" | "steady";
-            /** @description Null when steady. Consumers: a `stall_reason`, `behind` or `redelivering`. Streams: `no_quorum`, `no_spare_replica`, `full`, `nearly_full`, `origin_stalled`, `consumers` or `sealed`. New ones may be added. */
+            /** @description Null when steady. Consumers: a `stall_reason`, `behind` or `redelivering`. Streams: `no_quorum`, `no_spare_replica`, `full`, `nearly_full`, `origin_stalled`, `conflict`, `consumers`, `superseded` or `sealed`. New ones may be added. */
             reason: string | null;
             message: string;
         };

@@ -1,10 +1,9 @@
 import { expect, it } from 'vitest';
-import { makeConsumer, makeStream } from '../../testing/seed';
-import { consumerStatus, originStatus } from '../../testing/troubled';
+import { makeConsumer } from '../../testing/seed';
+import { originStatus } from '../../testing/troubled';
 import { render } from '../terraform/render';
 import { consumerAddCommand } from './code-tabs';
 import { consumerErrors, EMPTY_CONSUMER, fromConsumer, toConsumer } from './consumer-model';
-import { needsLook } from './needs-look';
 import { lagWords } from './origin-words';
 import { EMPTY_SCHEDULE, scheduleErrors, type ScheduleForm, toSchedule } from './schedule-form';
 import { EMPTY_SOURCE, fromOrigins, sourceErrors, type SourceForm, toOrigins } from './source-form';
@@ -76,27 +75,6 @@ it('keeps the sign of an increment, also in the question about its meaning', () 
 it('does not call a stalled origin level', () => {
   expect(lagWords(originStatus('A', { state: 'stalled' }))).toBe('unknown');
   expect(lagWords(originStatus('A'))).toBe('nothing');
-});
-
-it('lists stalled mirrors and stuck consumers as needing a look', () => {
-  const mirror = originStatus('A', { state: 'stalled' });
-  const status = {
-    counted_since: null,
-    schedules: null,
-    discarded: '0',
-    refused_without_reply: '0',
-    mirror,
-    sources: [],
-  };
-  const streams = [makeStream('M', [], { mirror: { name: 'A' }, status }).stream];
-  const consumers = ['filter_matches_nothing', 'a_new_reason'].map((stall_reason, i) =>
-    makeConsumer('A', `c${i}`, { status: consumerStatus({ stall_reason }) }),
-  );
-  expect(needsLook({ account: undefined, streams, consumers, users: [] }, 0).map((look) => look.word)).toEqual([
-    'Mirror is stalled',
-    'Its filter matches nothing',
-    'Stuck: a new reason',
-  ]);
 });
 
 it('gives dead letters and the key to the CLI as metadata, and to Terraform as attributes', () => {

@@ -1,23 +1,37 @@
 import { expect, it } from 'vitest';
 import { freightState } from '../../testing/freight';
-import { makeStream } from '../../testing/seed';
+import { overviewOf } from '../../testing/history-routes';
 import { needsLook } from './needs-look';
 
 const NOW = Date.parse('2026-11-30T09:00:00Z');
-const nothing = { account: undefined, streams: [], consumers: [], users: [] };
+const nothing = { account: undefined, overview: undefined, users: [] };
 
-it('says nothing while all is well', () => {
-  expect(needsLook({ ...nothing, streams: [makeStream('A', ['a.>']).stream] }, NOW)).toEqual([]);
-});
-
-it('puts what is broken before what only needs a look', () => {
-  const full = makeStream('Z_FULL', ['z.>'], { discard: 'new', max_msgs: 10 }).stream;
-  full.state = { ...full.state, messages: '10' };
-  const nearly = makeStream('NEARLY', ['n.>'], { discard: 'new', max_msgs: 10 }).stream;
-  nearly.state = { ...nearly.state, messages: '9' };
-  expect(needsLook({ ...nothing, streams: [nearly, full] }, NOW).map((look) => [look.state, look.name])).toEqual([
-    ['fault', 'Z_FULL'],
-    ['watch', 'NEARLY'],
+it('lists each problem of a stream apart, and what is broken first', () => {
+  const overview = overviewOf(freightState(() => NOW));
+  const [stream] = overview.busiest_streams;
+  const [consumer] = overview.consumers_needing_look ?? [];
+  if (!stream || !consumer) throw new Error('the seed has traffic and trouble');
+  overview.streams_with_problems = [
+    {
+      ...stream,
+      name: 'BOTH',
+      messages: '9',
+      max_msgs: 10,
+      max_bytes: -1,
+      num_replicas: 3,
+      cluster: { name: 'c', leader: 'a', raft_group: 'pg-1', replicas: [{ name: 'b', current: true, offline: false }, { name: 'c', current: false, offline: true }] },
+      problems: [
+        { state: 'watch', reason: 'no_spare_replica', message: 'No replica to spare' },
+        { state: 'watch', reason: 'nearly_full', message: '90% full' },
+      ],
+    },
+  ];
+  const health = { state: 'fault', reason: 'nobody_pulling', message: 'Nobody is pulling' } as const;
+  overview.consumers_needing_look = [{ ...consumer, lag_messages: '50006', lag_seconds: 1080, health }];
+  expect(needsLook({ ...nothing, overview }, NOW).map((look) => [look.word, look.more])).toEqual([
+    ['Nobody is pulling', '50,006 messages, 18 min behind'],
+    ['No replica to spare', 'c is gone'],
+    ['90% full', '9 of 10 messages'],
   ]);
 });
 
@@ -30,14 +44,4 @@ it('tells of a credential that ends only while it is used', () => {
   expect(words(used)).toEqual(['Credential ends soon']);
   expect(words(new Date(NOW - 30 * 86_400_000).toISOString())).toEqual([]);
   expect(words(null)).toEqual([]);
-});
-
-it('tells of a missing spare and of a full stream apart', () => {
-  const stream = makeStream('BOTH', ['b.>'], { discard: 'new', max_msgs: 10, num_replicas: 3 }).stream;
-  stream.state = { ...stream.state, messages: '9' };
-  stream.cluster = { name: 'c', leader: 'a', raft_group: 'pg-1', replicas: [{ name: 'b', current: true, offline: false }, { name: 'c', current: false, offline: true }] };
-  expect(needsLook({ ...nothing, streams: [stream] }, NOW).map((look) => [look.word, look.more])).toEqual([
-    ['No replica to spare', 'c is gone'],
-    ['90% full: new messages are refused at 100%', '9 of 10 messages'],
-  ]);
 });

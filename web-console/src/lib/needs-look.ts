@@ -1,9 +1,9 @@
-import type { Account, Consumer, Stream, User } from '../api/types';
+import type { AccountOverview, ConsumerSummary, Health, StreamSummary } from '../api/health';
+import type { Account, User } from '../api/types';
 import { jetStream } from './account-words';
-import { bytes, count, fromNow, share } from './format';
-import { originsOf } from './origin-words';
+import { bytes, count, fromNow, plural, share } from './format';
+import { lagWords } from './lag';
 import { quorum } from './quorum';
-import { consumerFinding, fullness, stalledWords } from './stream-words';
 
 /** Something of an account that wants a decision, with the place where it is taken. */
 export interface Look {
@@ -16,51 +16,48 @@ export interface Look {
 
 interface Known {
   account: Account | undefined;
-  streams: readonly Stream[];
-  consumers: readonly Consumer[];
+  overview: AccountOverview | undefined;
   users: readonly User[];
 }
 
 const WEEK = 7 * 86_400_000;
 
-function ofStream(stream: Stream): Look[] {
-  const found: Look[] = [];
-  const to = { page: 'stream', stream: stream.name } as const;
-  const replicas = quorum(stream.num_replicas, stream.cluster);
-  if (replicas.state === 'lost' || replicas.state === 'bare') {
-    const lost = replicas.state === 'lost';
-    const short = replicas.replicas
-      .filter((replica) => replica.state === 'lost' || (replica.state === 'behind' && !lost))
-      .map((replica) => (replica.state === 'lost' ? `${replica.name} is gone` : `${replica.name} is ${count(replica.lag)} entries behind`));
-    found.push({ state: lost ? 'fault' : 'watch', word: lost ? 'No quorum: writing is refused' : 'No replica to spare', name: stream.name, more: short.join(', '), to });
+const stateOf = (health: Health) => (health.state === 'fault' ? 'fault' : 'watch');
+
+/** The figures behind a problem of a stream. */
+function evidence(stream: StreamSummary, { reason }: Health): string {
+  if (reason === 'no_quorum' || reason === 'no_spare_replica') {
+    return quorum(stream.num_replicas, stream.cluster)
+      .replicas.filter((replica) => replica.state === 'lost' || (replica.state === 'behind' && reason !== 'no_quorum'))
+      .map((replica) => (replica.state === 'lost' ? `${replica.name} is gone` : `${replica.name} is ${count(replica.lag)} entries behind`))
+      .join(', ');
   }
-  const stalled = stalledWords(stream);
-  if (stalled) found.push({ state: 'fault', word: stalled, name: stream.name, more: `from ${originsOf(stream.status)[0]?.name}`, to });
-  const full = fullness(stream);
-  if (stream.discard === 'new' && full && full.percent >= 80) {
-    found.push({
-      state: full.percent >= 100 ? 'fault' : 'watch',
-      word: full.percent >= 100 ? 'Full: publishing is refused' : `${Math.floor(full.percent)}% full: new messages are refused at 100%`,
-      name: stream.name,
-      more: full.by === 'bytes' ? `${bytes(stream.state.bytes)} of ${bytes(stream.max_bytes)}` : `${count(stream.state.messages)} of ${count(stream.max_msgs)} messages`,
-      to,
-    });
+  if (reason === 'full' || reason === 'nearly_full') {
+    const byBytes = (share(stream.bytes ?? 0, stream.max_bytes) ?? -1) >= (share(stream.messages ?? 0, stream.max_msgs) ?? -1);
+    return byBytes ? `${bytes(stream.bytes ?? 0)} of ${bytes(stream.max_bytes)}` : `${count(stream.messages ?? 0)} of ${count(stream.max_msgs)} messages`;
   }
-  return found;
+  return reason === 'origin_stalled' && stream.mirror_of ? `from ${stream.mirror_of}` : '';
 }
 
-function ofConsumer(consumer: Consumer): Look[] {
-  const { state, word } = consumerFinding(consumer);
-  if (state !== 'watch' && state !== 'fault') return [];
-  return [
-    {
-      state,
-      word,
-      name: `${consumer.stream_name} / ${consumer.name}`,
-      more: consumer.num_pending === '0' ? '' : `${count(consumer.num_pending)} behind`,
-      to: { page: 'consumer', stream: consumer.stream_name, consumer: consumer.name },
-    },
-  ];
+function ofStream(stream: StreamSummary): Look[] {
+  return stream.problems.map((problem) => ({
+    state: stateOf(problem),
+    word: problem.message,
+    name: stream.name,
+    more: evidence(stream, problem),
+    to: { page: 'stream', stream: stream.name },
+  }));
+}
+
+function ofConsumer(consumer: ConsumerSummary): Look {
+  const messages = plural(BigInt(consumer.lag_messages), 'message');
+  return {
+    state: stateOf(consumer.health),
+    word: consumer.health.message,
+    name: `${consumer.stream_name} / ${consumer.name}`,
+    more: consumer.lag_messages === '0' ? '' : consumer.lag_seconds === null ? `${messages} behind` : `${messages}, ${lagWords(consumer)}`,
+    to: { page: 'consumer', stream: consumer.stream_name, consumer: consumer.name },
+  };
 }
 
 function ofUser(user: User, now: number): Look[] {
@@ -92,7 +89,9 @@ function ofLimits(account: Account | undefined): Look[] {
 }
 
 /** What needs a look, worst first; empty when all is well. */
-export function needsLook({ account, streams, consumers, users }: Known, now: number): Look[] {
-  const found = [...streams.flatMap(ofStream), ...consumers.flatMap(ofConsumer), ...users.flatMap((user) => ofUser(user, now)), ...ofLimits(account)];
+export function needsLook({ account, overview, users }: Known, now: number): Look[] {
+  const streams = overview?.streams_with_problems ?? [];
+  const consumers = overview?.consumers_needing_look ?? [];
+  const found = [...streams.flatMap(ofStream), ...consumers.map(ofConsumer), ...users.flatMap((user) => ofUser(user, now)), ...ofLimits(account)];
   return found.sort((a, b) => (a.state === b.state ? a.name.localeCompare(b.name) : a.state === 'fault' ? -1 : 1));
 }

@@ -1,6 +1,5 @@
-import type { Consumer, Stream } from '../api/types';
+import type { Stream } from '../api/types';
 import type { State } from '../ui/StateMark';
-import { stallOf } from './consumer-stall';
 import { durationShort, parseDuration } from './duration';
 import { big, bytes, count } from './format';
 import { originsOf } from './origin-words';
@@ -30,7 +29,7 @@ export function stalledWords(stream: Stream): string | null {
 }
 
 /** "limits, 7 d", "work queue". */
-export function retentionWords(stream: Stream): string {
+export function retentionWords(stream: Pick<Stream, 'retention' | 'max_age'>): string {
   const age = parseDuration(stream.max_age) ? `, ${durationShort(stream.max_age)}` : '';
   if (stream.retention === 'workqueue') return `work queue${age}`;
   return `${stream.retention}${age}`;
@@ -83,23 +82,6 @@ export function streamFinding(stream: Stream): Finding {
   }
   if (replicas.state === 'bare') return { state: 'watch', word: 'No replica to spare' };
   return { state: 'steady', word: 'Works' };
-}
-
-export function consumerFinding(consumer: Consumer): Finding {
-  const stall = stallOf(consumer);
-  if (stall) return { state: stall.state, word: stall.word };
-  if (consumer.num_redelivered > 0) return { state: 'watch', word: `${count(consumer.num_redelivered)} redelivered` };
-  return { state: 'steady', word: 'Works' };
-}
-
-const RANK: Record<State, number> = { fault: 0, watch: 1, held: 2, stale: 3, work: 4, steady: 5 };
-
-/** Trouble first, then furthest behind, then name. */
-export function worstFirst(a: Consumer, b: Consumer): number {
-  const byState = RANK[consumerFinding(a).state] - RANK[consumerFinding(b).state];
-  if (byState) return byState;
-  const byLag = big(b.num_pending) - big(a.num_pending);
-  return byLag === 0n ? a.name.localeCompare(b.name) : byLag > 0n ? 1 : -1;
 }
 
 export function filtersOf(consumer: { filter_subject?: string; filter_subjects?: string[] }): string[] {

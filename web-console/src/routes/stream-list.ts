@@ -1,23 +1,25 @@
 import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
 import { streams } from './parents';
 
-export type StreamSort = 'name' | 'messages' | 'bytes' | 'last';
+const VIEWS = ['needs_look', 'workqueue', 'idle', 'buckets'] as const;
 
 export interface StreamsSearch {
   q?: string;
-  view?: 'workqueue' | 'idle' | 'buckets';
-  sort?: StreamSort;
+  view?: (typeof VIEWS)[number];
+  /** As the API takes it; without it, trouble comes first. */
+  sort?: string;
 }
 
 export const streamList = createRoute({
   getParentRoute: () => streams,
   path: '/',
-  validateSearch: (search: Record<string, unknown>): StreamsSearch => ({
-    ...(search.q !== undefined && search.q !== '' ? { q: String(search.q) } : {}),
-    ...(search.view === 'workqueue' || search.view === 'idle' || search.view === 'buckets'
-      ? { view: search.view }
-      : {}),
-    ...(search.sort === 'messages' || search.sort === 'bytes' || search.sort === 'last' ? { sort: search.sort } : {}),
-  }),
+  validateSearch: (search: Record<string, unknown>): StreamsSearch => {
+    const view = VIEWS.find((one) => one === search.view);
+    return {
+      ...(search.q !== undefined && search.q !== '' ? { q: String(search.q) } : {}),
+      ...(view ? { view } : {}),
+      ...(typeof search.sort === 'string' ? { sort: search.sort } : {}),
+    };
+  },
   component: lazyRouteComponent(() => import('../pages/streams/StreamsPage'), 'StreamsPage'),
 });

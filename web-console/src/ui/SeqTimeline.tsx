@@ -1,8 +1,10 @@
-import { count, shortCount } from '../lib/format';
+import { count } from '../lib/format';
 import type { Timeline } from '../lib/timeline';
 
 interface Props {
   line: Timeline;
+  /** Words for the part before the ack floor. */
+  acknowledged: string;
   pending: string;
   ackPending: number;
   redelivered: number;
@@ -20,12 +22,11 @@ function textAnchor(x: number): 'start' | 'middle' | 'end' {
 }
 
 /** One pipe from the first kept message to the stream's end, by sequence. */
-export function SeqTimeline({ line, pending, ackPending, redelivered, atLimit, endNote }: Props) {
+export function SeqTimeline({ line, acknowledged, pending, ackPending, redelivered, atLimit, endNote }: Props) {
   const floor = LEFT + line.ackFloorAt * WIDE;
   const delivered = LEFT + line.deliveredAt * WIDE;
   const end = LEFT + WIDE;
   const ticks = Math.min(ackPending, MOST_TICKS, Math.max(0, Math.floor((delivered - floor) / 6)));
-  const acknowledged = line.ackFloor - line.firstSeq + 1n;
   const label =
     `Sequence timeline. Acknowledged up to ${count(line.ackFloor)}. ${count(BigInt(ackPending))} out for acknowledgement, ` +
     `${count(BigInt(redelivered))} of them redelivered. ${count(pending)} not yet delivered. Stream end ${count(line.lastSeq)}.`;
@@ -103,7 +104,7 @@ export function SeqTimeline({ line, pending, ackPending, redelivered, atLimit, e
           <g fontSize="13">
             {floor > 150 ? (
               <text x="0" y="44">
-                <tspan className="strong">{shortCount(acknowledged)}</tspan> acknowledged
+                {acknowledged}
               </text>
             ) : null}
             {ackPending > 0 && delivered > 190 ? (
@@ -130,9 +131,9 @@ export function SeqTimeline({ line, pending, ackPending, redelivered, atLimit, e
           <span className="left" style={{ flex: Math.max(0.001, 1 - line.deliveredAt) }} />
         </div>
         <dl className="pairs" style={{ marginTop: 10 }}>
-          <dt>Acknowledged</dt>
+          <dt>Ack floor</dt>
           <dd>
-            <b>{shortCount(acknowledged)}</b>, floor <span className="mono">{count(line.ackFloor)}</span>
+            <span className="mono">{count(line.ackFloor)}</span>, {acknowledged}
           </dd>
           <dt>Out for ack</dt>
           <dd>

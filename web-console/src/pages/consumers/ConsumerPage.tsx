@@ -7,12 +7,17 @@ import { api, dryBody } from '../../api/client';
 import { asApiError } from '../../api/error';
 import { useConsumer, useRefresh, useStream } from '../../api/queries';
 import type { Consumer, Stream } from '../../api/types';
+import { useWrite } from '../../api/use-write';
+import { ConsumerClients } from '../../connections/ConsumerClients';
+import { Charts } from '../../history/Charts';
+import { consumerCharts } from '../../history/specs';
 import { configValue } from '../../lib/config-words';
 import { durationShort } from '../../lib/duration';
-import { big, count, exactTime, lastTime, rate } from '../../lib/format';
+import { big, count, exactTime, lastTime, plural, rate } from '../../lib/format';
 import { usePrefs } from '../../lib/prefs';
 import { atAckLimit } from '../../lib/consumer-stall';
-import { consumerFinding, filtersOf } from '../../lib/stream-words';
+import { lagTime } from '../../lib/lag';
+import { filtersOf } from '../../lib/stream-words';
 import { timeline } from '../../lib/timeline';
 import { useNow } from '../../lib/use-now';
 import { useRates } from '../../lib/use-rates';
@@ -110,6 +115,13 @@ function useDeleteImpact(account: string, consumer: Consumer, asked: boolean) {
   return { ...(query.data?.affected ?? consumer), removal: query.data ? removalOf(query.data) : null };
 }
 
+/** The broker's own count, which starts again under a new leader. Sequences would also count what a filter skips. */
+function acknowledged({ status, ack_policy: policy, created_at: created }: Consumer): string {
+  if (!status?.counted_since || policy !== 'explicit') return 'done';
+  const whole = Date.parse(status.counted_since) <= Date.parse(created);
+  return `${whole ? '' : 'at least '}${count(status.acks)} acknowledged`;
+}
+
 interface Props {
   account: string;
   consumer: Consumer;
@@ -126,9 +138,8 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
   const now = useNow(2_000);
   const [dialog, setDialog] = useState<'pause' | 'reset' | 'delete' | null>(null);
   const no = useDenied('consumers:write');
-  const [resuming, setResuming] = useState(false);
-  const [failure, setFailure] = useState<unknown>(null);
-  const finding = consumerFinding(consumer);
+  const { health } = consumer;
+  const charts = useMemo(() => consumerCharts(consumer), [consumer]);
   const limit = atAckLimit(consumer);
   const key = `${stream.name}/${consumer.name}`;
   const rates = useRates(
@@ -145,22 +156,11 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
   const ackFloor = consumer.ack_policy === 'none' ? consumer.delivered.stream_seq : consumer.ack_floor.stream_seq;
   const line = timeline({ firstSeq: stream.state.first_seq, lastSeq: stream.state.last_seq, ackFloor, delivered: consumer.delivered.stream_seq });
   const filters = filtersOf(consumer);
-  const behind = big(consumer.num_pending);
+  const behind = big(consumer.num_pending) + BigInt(consumer.num_ack_pending);
   const empty = stream.state.last_seq === '0';
   const impact = useDeleteImpact(account, consumer, dialog === 'delete');
-  const onResume = async () => {
-    setResuming(true);
-    setFailure(null);
-    try {
-      await resume(account, consumer);
-      await refresh('consumer', 'consumers');
-      noteDone(`Consumer ${consumer.name} resumed.`);
-    } catch (error) {
-      setFailure(error);
-    } finally {
-      setResuming(false);
-    }
-  };
+  const resuming = useWrite({ changes: ['consumer', 'consumers'], send: () => resume(account, consumer) });
+  const onResume = () => resuming.mutate(undefined, { onSuccess: () => noteDone(`Consumer ${consumer.name} resumed.`) });
 
   return (
     <>
@@ -169,7 +169,7 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
         title={
           <>
             <span className="mono">{consumer.name}</span>
-            {stale ? <StateMark state="stale">Old values</StateMark> : finding.state === 'steady' ? null : <StateMark state={finding.state}>{finding.word}</StateMark>}
+            {stale ? <StateMark state="stale">Old values</StateMark> : !health || health.state === 'steady' ? null : <StateMark state={health.state}>{health.message}</StateMark>}
           </>
         }
         facts={
@@ -195,7 +195,7 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
               Edit
             </GuardedLink>
             {consumer.paused ? (
-              <Button blocked={no ?? (resuming ? 'The call is under way.' : null)} onClick={onResume}>
+              <Button blocked={no ?? (resuming.isPending ? 'The call is under way.' : null)} onClick={onResume}>
                 <IconPlayerPlay size={15} stroke={1.6} aria-hidden="true" />
                 Resume
               </Button>
@@ -216,7 +216,7 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
           </>
         }
       />
-      {failure ? <ErrorPanel what="The consumer was not resumed" error={asApiError(failure)} onRetry={() => void onResume()} /> : null}
+      {resuming.call.error ? <ErrorPanel what="The consumer was not resumed" error={resuming.call.error} onRetry={onResume} /> : null}
       {stale ? null : <StallNote consumer={consumer} />}
       <RedriveNote account={account} stream={stream.name} consumer={consumer.name} redrive={consumer.status?.redrive} />
       <Section
@@ -230,13 +230,14 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
           </>
         }
         aside={line.broken ? 'not to scale left of the break' : null}
-        end={behind === 0n ? 'up to date' : `${count(behind)} ${filters.length ? 'matching ' : ''}messages behind`}
+        end={behind === 0n ? 'up to date' : `${plural(behind, filters.length ? 'matching message' : 'message')}${typeof consumer.lag_seconds === 'number' ? `, ${lagTime(consumer)}` : ''} behind`}
       >
         {empty ? (
           <p className="ink2">The stream has had no message yet.</p>
         ) : (
           <SeqTimeline
             line={line}
+            acknowledged={acknowledged(consumer)}
             pending={consumer.num_pending}
             ackPending={consumer.num_ack_pending}
             redelivered={consumer.num_redelivered}
@@ -247,6 +248,7 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
       </Section>
       <div className="columns">
         <div>
+          {consumer.ack_policy === 'none' ? null : <PendingSection consumer={consumer} />}
           <Section title="Now" aside="rates are measured while this page is open">
             <table>
               <caption className="vh">Figures of {consumer.name}</caption>
@@ -289,7 +291,6 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
             </table>
           </Section>
           {consumer.priority_policy === 'pinned_client' ? <PinsSection consumer={consumer} /> : null}
-          {consumer.ack_policy === 'none' ? null : <PendingSection consumer={consumer} />}
           <Section title="The same from a terminal" aside="both only read">
             <div className="stack" style={{ maxWidth: 640 }}>
               <Command>{natsCommand('consumer info', [stream.name, consumer.name])}</Command>
@@ -298,6 +299,7 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
           </Section>
         </div>
         <div>
+          <ConsumerClients accountId={account} stream={stream.name} consumer={consumer.name} deliverSubject={consumer.deliver_subject} />
           {consumer.ack_policy === 'none' ? null : <AnswersSection consumer={consumer} />}
           <Section title="Settings">
             <dl className="pairs">
@@ -313,6 +315,13 @@ function Detail({ account, consumer, stream, readAt, streamReadAt, stale }: Prop
           </Section>
         </div>
       </div>
+      <Section title="History">
+        {consumer.durable_name ? (
+          <Charts subject={{ account, stream: stream.name, consumer: consumer.name }} charts={charts} />
+        ) : (
+          <p className="ink2">An ephemeral consumer has no history of its own. It counts in that of its stream.</p>
+        )}
+      </Section>
       <PauseDialog account={account} consumer={consumer} opened={dialog === 'pause'} onClose={() => setDialog(null)} />
       <ResetDialog account={account} consumer={consumer} stream={stream} opened={dialog === 'reset'} onClose={() => setDialog(null)} />
       <DangerDialog

@@ -1,9 +1,9 @@
-import { Table } from '@mantine/core';
 import { Link } from '@tanstack/react-router';
 import { usePendingMessages } from '../../api/consumers';
 import type { Consumer, PendingMessage } from '../../api/types';
 import { count } from '../../lib/format';
 import { Ago } from '../../ui/Ago';
+import { type Column, DataTable } from '../../ui/DataTable';
 import { Listing } from '../../ui/Listing';
 import { MoreRows } from '../../ui/MoreRows';
 import { Section } from '../../ui/Page';
@@ -21,7 +21,10 @@ const WAITS_FOR: Record<string, string> = {
 export function PendingSection({ consumer }: { consumer: Consumer }) {
   const pending = usePendingMessages(consumer);
   return (
-    <Section title="Pending messages" aside="oldest first">
+    <Section
+      title="Pending messages"
+      aside={consumer.num_ack_pending ? `${count(consumer.num_ack_pending)} out for ack, oldest first` : null}
+    >
       <Listing
         query={pending}
         what="pending messages"
@@ -31,22 +34,12 @@ export function PendingSection({ consumer }: { consumer: Consumer }) {
       >
         {(rows) => (
           <>
-            <Table aria-label={`Pending messages of ${consumer.name}`}>
-              <Table.Thead>
-                <Table.Tr>
-                  <Table.Th>Sequence</Table.Th>
-                  <Table.Th>Subject</Table.Th>
-                  <Table.Th className="num">Deliveries</Table.Th>
-                  <Table.Th className="from-desk">Waits for</Table.Th>
-                  <Table.Th className="num from-desk">Delivered</Table.Th>
-                </Table.Tr>
-              </Table.Thead>
-              <Table.Tbody>
-                {rows.map((message, i) => (
-                  <Row key={i} consumer={consumer} message={message} />
-                ))}
-              </Table.Tbody>
-            </Table>
+            <DataTable
+              caption={`Pending messages of ${consumer.name}`}
+              columns={columnsOf(consumer)}
+              rows={rows}
+              rowId={(message) => `${message.stream_seq}-${message.consumer_seq}`}
+            />
             {pending.hasNextPage ? <MoreRows pages={pending} /> : null}
           </>
         )}
@@ -55,29 +48,51 @@ export function PendingSection({ consumer }: { consumer: Consumer }) {
   );
 }
 
-function Row({ consumer, message }: { consumer: Consumer; message: PendingMessage }) {
+function columnsOf(consumer: Consumer): Column<PendingMessage>[] {
   const most = consumer.max_deliver ?? -1;
-  const tries = `${count(message.deliveries)}${most > 0 ? ` of ${count(most)}` : ''}`;
-  return (
-    <Table.Tr>
-      <Table.Td className="nowrap">
+  const tries = (message: PendingMessage) => `${count(message.deliveries)}${most > 0 ? ` of ${count(most)}` : ''}`;
+  const params = { account: consumer.account_id, stream: consumer.stream_name };
+  return [
+    {
+      id: 'sequence',
+      header: 'Sequence',
+      className: 'nowrap',
+      cell: (message) => (
         <Link
           className="mono"
           to="/accounts/$account/streams/$stream"
-          params={{ account: consumer.account_id, stream: consumer.stream_name }}
+          params={params}
           search={{ message: message.stream_seq }}
         >
           {count(message.stream_seq)}
         </Link>
-      </Table.Td>
-      <Table.Td>{message.subject ? <SubjectChip subject={message.subject} short /> : null}</Table.Td>
-      <Table.Td className="num">
-        {message.deliveries > 1 ? <StateMark state="watch">{tries}</StateMark> : tries}
-      </Table.Td>
-      <Table.Td className="ink2 from-desk">{WAITS_FOR[message.state] ?? message.state}</Table.Td>
-      <Table.Td className="num ink3 from-desk">
-        {message.delivered_at ? <Ago time={message.delivered_at} /> : 'not yet'}
-      </Table.Td>
-    </Table.Tr>
-  );
+      ),
+    },
+    {
+      id: 'subject',
+      header: 'Subject',
+      cell: (message) => (message.subject ? <SubjectChip subject={message.subject} short /> : null),
+    },
+    {
+      id: 'deliveries',
+      header: 'Deliveries',
+      className: 'num',
+      cell: (message) =>
+        message.deliveries > 1 ? <StateMark state="watch">{tries(message)}</StateMark> : tries(message),
+    },
+    {
+      id: 'state',
+      header: 'Waits for',
+      className: 'from-desk',
+      cellClassName: 'ink2',
+      cell: (message) => WAITS_FOR[message.state] ?? message.state,
+    },
+    {
+      id: 'delivered',
+      header: 'Delivered',
+      className: 'num from-desk',
+      cellClassName: 'ink3',
+      cell: (message) => (message.delivered_at ? <Ago time={message.delivered_at} /> : 'not yet'),
+    },
+  ];
 }

@@ -1,5 +1,7 @@
 import { useSetUpDeadLetters } from '../../api/dead-letters';
-import { useStreams } from '../../api/queries';
+import { api, body } from '../../api/client';
+import { useLiveInterval } from '../../api/queries';
+import { useQuery } from '../../api/use-query';
 import type { Consumer } from '../../api/types';
 import { GuardedLink } from '../../frame/GuardedLink';
 import { useDenied } from '../../frame/permissions';
@@ -12,10 +14,25 @@ import { noteDone } from '../../ui/done-notes';
 import { ErrorLine } from '../../ui/ErrorPanel';
 import { Note } from '../../ui/states';
 
+/** The streams that take a consumer's dead letters; undefined until they are read, and without a subject. */
+function useDeadLetterStreams({ account_id: account, dead_letter_subject: subject }: Consumer) {
+  return useQuery({
+    queryKey: ['streams', account, 'taking', subject],
+    queryFn: async () =>
+      body(
+        await api.GET('/v1/accounts/{account}/streams', {
+          params: { path: { account }, query: { subject: subject ?? '', allow_stale: true } },
+        }),
+      ),
+    enabled: Boolean(subject),
+    refetchInterval: useLiveInterval(),
+  }).data;
+}
+
 /** Why the consumer delivers nothing, and the next move. */
 export function StallNote({ consumer }: { consumer: Consumer }) {
   const { zone } = usePrefs();
-  const streams = useStreams(consumer.account_id).data;
+  const streams = useDeadLetterStreams(consumer);
   const subject = consumer.dead_letter_subject;
   const target = subject ? streamTaking(subject, streams?.data ?? []) : undefined;
   const missing = subject && streams?.page.next === null && !target;

@@ -1,9 +1,12 @@
 import { Link } from '@tanstack/react-router';
 import { useMemo } from 'react';
 import { useUsers } from '../../api/queries';
-import type { Account, Consumer, Stream } from '../../api/types';
+import type { AccountOverview } from '../../api/health';
+import type { Account } from '../../api/types';
+import { count } from '../../lib/format';
 import { type Look, needsLook } from '../../lib/needs-look';
 import { useNow } from '../../lib/use-now';
+import { type Column, DataTable } from '../../ui/DataTable';
 import { Section } from '../../ui/Page';
 import { StateMark } from '../../ui/StateMark';
 
@@ -24,32 +27,43 @@ function Where({ account, look }: { account: string; look: Look }) {
 }
 
 /** Open trouble of the account, worst first; nothing at all while all is well. */
-export function NeedsLook({ id, account, streams, consumers }: { id: string; account: Account | undefined; streams: readonly Stream[]; consumers: readonly Consumer[] }) {
+export function NeedsLook({ id, account, overview }: { id: string; account: Account | undefined; overview: AccountOverview | undefined }) {
   const users = useUsers(id);
   const now = useNow(10_000);
-  const found = useMemo(() => needsLook({ account, streams, consumers, users: users.data?.data ?? [] }, now), [account, streams, consumers, users.data, now]);
+  const found = useMemo(() => needsLook({ account, overview, users: users.data?.data ?? [] }, now), [account, overview, users.data, now]);
   if (found.length === 0) return null;
+  const consumers = overview?.consumers_needing_look_count ?? 0;
+  const unlisted = overview ? overview.streams_with_problems_count + consumers - overview.streams_with_problems.length - (overview.consumers_needing_look?.length ?? 0) : 0;
+  const all = found.length + unlisted;
+  const columns: Column<Look>[] = [
+    { id: 'where', header: 'Where', cell: (look) => <Where account={id} look={look} /> },
+    {
+      id: 'what',
+      header: 'What',
+      cell: (look) => (
+        <>
+          <StateMark state={look.state}>
+            <span className="wrap-words">{look.word}</span>
+          </StateMark>
+          <div className="only-phone tiny ink3">{look.more}</div>
+        </>
+      ),
+    },
+    { id: 'more', header: 'Figures', hiddenHeader: true, className: 'num from-desk', cellClassName: 'ink3', cell: (look) => look.more },
+  ];
   return (
-    <Section title="Needs a look" aside={found.length > MOST ? `${MOST} of ${found.length}` : null}>
-      <table>
-        <caption className="vh">What needs a look, worst first</caption>
-        <tbody>
-          {found.slice(0, MOST).map((look) => (
-            <tr key={`${look.name}/${look.word}`}>
-              <td>
-                <Where account={id} look={look} />
-              </td>
-              <td>
-                <StateMark state={look.state}>
-                  <span className="wrap-words">{look.word}</span>
-                </StateMark>
-                <div className="only-phone tiny ink3">{look.more}</div>
-              </td>
-              <td className="num ink3 from-desk">{look.more}</td>
-            </tr>
-          ))}
-        </tbody>
-      </table>
+    <Section
+      title="Needs a look"
+      aside={all > MOST ? `${MOST} of ${count(all)}` : null}
+      end={
+        consumers ? (
+          <Link to="/accounts/$account/consumers" params={{ account: id }} search={{ view: 'needs_look' }}>
+            All that are stuck
+          </Link>
+        ) : null
+      }
+    >
+      <DataTable caption="What needs a look, worst first" columns={columns} rows={found.slice(0, MOST)} rowId={(look) => `${look.name}/${look.word}`} />
     </Section>
   );
 }

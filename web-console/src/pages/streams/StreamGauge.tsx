@@ -1,67 +1,65 @@
 import { Link } from '@tanstack/react-router';
 import { useMemo } from 'react';
-import { useConsumers } from '../../api/queries';
-import type { Consumer, Stream } from '../../api/types';
-import { big, bytes, count, fitCount, lastTime, rate, share, span } from '../../lib/format';
-import { consumerFinding, fullness, worstFirst } from '../../lib/stream-words';
+import { type ConsumerSummary, useConsumerSummaries } from '../../api/health';
+import type { Stream } from '../../api/types';
+import { big, bytes, count, lastTime, rate, span } from '../../lib/format';
+import { lagLevel, lagWords, toneOf } from '../../lib/lag';
+import { fullness } from '../../lib/stream-words';
 import { useNow } from '../../lib/use-now';
 import { useRates } from '../../lib/use-rates';
 import { FlowGauge, type Outlet } from '../../ui/FlowGauge';
+import { rateText } from './list-parts';
 
 const MOST_OUTLETS = 5;
 
-function outletOf(consumer: Consumer, stream: Stream, measured: number | null, account: string): Outlet {
-  const finding = consumerFinding(consumer);
-  const behind = big(consumer.num_pending);
+function outletOf(consumer: ConsumerSummary, account: string): Outlet {
+  const tone = toneOf(consumer.health);
   return {
     key: consumer.name,
     name: (
-      <Link className="resource" to="/accounts/$account/streams/$stream/consumers/$consumer" params={{ account, stream: stream.name, consumer: consumer.name }}>
+      <Link className="resource" to="/accounts/$account/streams/$stream/consumers/$consumer" params={{ account, stream: consumer.stream_name, consumer: consumer.name }}>
         {consumer.name}
       </Link>
     ),
-    valve: consumer.paused ? 'held' : 'open',
-    ...(finding.state === 'steady' ? {} : { mark: { state: finding.state, word: finding.word } }),
-    rate: measured,
-    rateText: consumer.paused ? 'paused' : measured === null ? '–' : rate(measured),
-    behind: behind === 0n ? 'up to date' : `${fitCount(behind)} behind`,
-    ...(finding.state === 'watch' || finding.state === 'fault' ? { behindTone: 'watch' as const } : finding.state === 'held' ? { behindTone: 'held' as const } : {}),
-    level: share(behind, big(stream.state.messages)) ?? 0,
-    levelTitle: `${count(behind)} of ${count(stream.state.messages)} kept messages not yet delivered`,
+    valve: tone === 'held' ? 'held' : 'open',
+    ...(tone ? { mark: { state: tone, word: consumer.health.message }, behindTone: tone } : {}),
+    rate: consumer.out_rate,
+    rateText: tone === 'held' ? 'paused' : rateText(consumer.out_rate),
+    behind: lagWords(consumer),
+    level: lagLevel(consumer),
+    levelTitle: `${count(consumer.lag_messages)} messages are not acknowledged`,
   };
 }
 
 /** What flows into a stream, what it holds, and what its consumers take. */
 export function StreamGauge({ account, stream, readAt }: { account: string; stream: Stream; readAt: number }) {
   const now = useNow(5_000);
-  const consumers = useConsumers(account, stream.name);
-  const list = useMemo(() => [...(consumers.data ?? [])].sort(worstFirst), [consumers.data]);
+  const consumers = useConsumerSummaries(account, { 'filter[stream]': stream.name });
+  const list = consumers.isPlaceholderData ? [] : (consumers.data ?? []);
+  const all = Math.max(list.length, stream.state.consumer_count);
   const inflow = useRates(`streams/${account}`, useMemo(() => new Map([[stream.name, big(stream.state.last_seq)]]), [stream.name, stream.state.last_seq]), readAt)(stream.name);
-  const counters = useMemo(() => new Map(list.map((consumer) => [consumer.name, big(consumer.delivered.consumer_seq)])), [list]);
-  const rates = useRates(`consumers/${account}/${stream.name}`, counters, consumers.dataUpdatedAt);
   const full = fullness(stream);
-  const outlets = list.slice(0, list.length > MOST_OUTLETS ? MOST_OUTLETS - 1 : MOST_OUTLETS).map((consumer) => outletOf(consumer, stream, rates(consumer.name), account));
-  const others = list.length - outlets.length;
-  if (others > 0) {
-    const furthest = list.slice(outlets.length).reduce((most, consumer) => (big(consumer.num_pending) > most ? big(consumer.num_pending) : most), 0n);
+  const outlets = list.slice(0, all > MOST_OUTLETS ? MOST_OUTLETS - 1 : MOST_OUTLETS).map((consumer) => outletOf(consumer, account));
+  const others = all - outlets.length;
+  if (list.length > outlets.length) {
     outlets.push({
       key: 'others',
       name: (
         <Link to="/accounts/$account/streams/$stream" params={{ account, stream: stream.name }} search={{ tab: 'consumers' }}>
-          {others} other consumers
+          {count(others)} other consumers
         </Link>
       ),
       valve: 'open',
       rate: null,
       rateText: '',
-      behind: furthest === 0n ? 'up to date' : `${fitCount(furthest)} at most`,
+      behind: '',
       level: null,
     });
   }
   const hasMessages = stream.state.messages !== '0';
   return (
     <FlowGauge
-      label={`Flow of ${stream.name}: ${inflow === null ? 'rate not yet measured' : `${rate(inflow)} in`}, ${bytes(stream.state.bytes)} stored, ${list.length} consumers`}
+      label={`Flow of ${stream.name}: ${inflow === null ? 'rate not yet measured' : `${rate(inflow)} in`}, ${bytes(stream.state.bytes)} stored, ${all} consumers`}
       inflow={{
         rate: inflow,
         reading:

@@ -1,75 +1,50 @@
-import { IconFilter, IconPlus } from '@tabler/icons-react';
+import { IconPlus } from '@tabler/icons-react';
 import { Link, useNavigate, useParams, useSearch } from '@tanstack/react-router';
 import { useCallback, useMemo, useRef } from 'react';
 import { asApiError } from '../../api/error';
-import { useStreams } from '../../api/queries';
-import type { Stream } from '../../api/types';
-import type { StreamSort, StreamsSearch } from '../../routes/stream-list';
-import { big, bytes, count, exactBytes, exactTime, fromNow, plural, rate, shortCount } from '../../lib/format';
-import { leaderless } from '../../lib/quorum';
-import { usePrefs } from '../../lib/prefs';
-import { keepsBucket, retentionWords, streamFinding } from '../../lib/stream-words';
+import { streamId, type StreamQuery, type StreamSummary, useStreamSummaries } from '../../api/health';
+import { GuardedLink } from '../../frame/GuardedLink';
+import { useHere } from '../../frame/here';
+import { bytes, count, plural, shortCount } from '../../lib/format';
 import { closest } from '../../lib/subject';
-import { useNow } from '../../lib/use-now';
-import { useRates } from '../../lib/use-rates';
+import { useDebounced } from '../../lib/use-debounced';
+import type { StreamsSearch } from '../../routes/stream-list';
 import { Command } from '../../ui/Copy';
+import { DataTable } from '../../ui/DataTable';
 import { ErrorPanel } from '../../ui/ErrorPanel';
 import { Views } from '../../ui/Field';
-import { Held } from '../../ui/Held';
 import { KeysHint } from '../../ui/KeysHint';
+import { MoreRows } from '../../ui/MoreRows';
 import { PageHead } from '../../ui/Page';
-import { QuorumMark } from '../../ui/QuorumMark';
-import { StateMark } from '../../ui/StateMark';
-import { SubjectList } from '../../ui/SubjectChip';
-import { Exact } from '../../ui/Tip';
 import { Empty, Loading, NoMatch, Reconnecting } from '../../ui/states';
 import { useTableKeys } from '../../ui/use-table-keys';
-import { useHere } from '../../frame/here';
-import { GuardedLink } from '../../frame/GuardedLink';
+import { changed, SampleWords, sortIn, sortText, TextFilter } from './list-parts';
+import { streamColumns } from './stream-columns';
 
-const nameOf = (stream: Stream) => stream.name;
+const VIEW_WORDS = { needs_look: 'needs a look', workqueue: 'work queues', idle: 'no consumer', buckets: 'of buckets' };
+const NO_ROWS: StreamSummary[] = [];
 
-const VIEW: Record<NonNullable<StreamsSearch['view']>, (stream: Stream) => boolean> = {
-  workqueue: (stream) => stream.retention === 'workqueue',
-  idle: (stream) => !leaderless(stream.cluster) && stream.state.consumer_count === 0,
-  buckets: keepsBucket,
-};
-
-const VIEW_WORDS = { workqueue: 'work queues', idle: 'no consumer', buckets: 'of buckets' };
-
-const SORT: Record<StreamSort, (a: Stream, b: Stream) => number> = {
-  name: (a, b) => a.name.localeCompare(b.name),
-  messages: (a, b) => Number(big(b.state.messages) - big(a.state.messages)),
-  bytes: (a, b) => b.state.bytes - a.state.bytes,
-  last: (a, b) => (b.state.last_time ?? '').localeCompare(a.state.last_time ?? ''),
-};
-
-function arrange(streams: readonly Stream[], search: StreamsSearch): Stream[] {
-  const wanted = (search.q ?? '').trim().toLowerCase();
-  const found = streams.filter(
-    (stream) =>
-      (!wanted || stream.name.toLowerCase().includes(wanted) || stream.subjects.some((subject) => subject.toLowerCase().includes(wanted))) &&
-      (!search.view || VIEW[search.view](stream)),
+function CreateStream({ account }: { account: string }) {
+  return (
+    <GuardedLink needs="streams:write" look="primary" to="/accounts/$account/streams/~new" params={{ account }}>
+      <IconPlus size={15} stroke={1.8} aria-hidden="true" />
+      Create stream
+    </GuardedLink>
   );
-  const trouble = (stream: Stream) => ['fault', 'watch'].indexOf(streamFinding(stream).state);
-  return found.sort((a, b) => {
-    if (search.sort && search.sort !== 'name') return SORT[search.sort](a, b);
-    const left = trouble(a) < 0 ? 2 : trouble(a);
-    const right = trouble(b) < 0 ? 2 : trouble(b);
-    return left - right || SORT.name(a, b);
-  });
 }
 
-function Head({ column, sort, onSort, children, className }: { column: StreamSort; sort: StreamSort; onSort: (column: StreamSort) => void; children: string; className?: string }) {
-  const on = column === sort;
-  return (
-    <th className={className} {...(on ? { 'aria-sort': column === 'name' ? 'ascending' : 'descending' } : {})}>
-      <button type="button" onClick={() => onSort(column)}>
-        {children}
-        {on ? <span aria-hidden="true">{column === 'name' ? '↑' : '↓'}</span> : null}
-      </button>
-    </th>
-  );
+function ClosestName({ account, text }: { account: string; text: string }) {
+  const all = useStreamSummaries(account, { sort: 'name', 'page[size]': 500 }).data;
+  const name = closest(text, all?.map(streamId) ?? []);
+  return name ? (
+    <>
+      Closest name:{' '}
+      <Link to="/accounts/$account/streams/$stream" params={{ account, stream: name }} className="mono">
+        {name}
+      </Link>
+      .
+    </>
+  ) : null;
 }
 
 export function StreamsPage() {
@@ -77,36 +52,26 @@ export function StreamsPage() {
   const search = useSearch({ from: '/accounts/$account/streams/' });
   const here = useHere();
   const navigate = useNavigate();
-  const { zone } = usePrefs();
-  const now = useNow(5_000);
-  const query = useStreams(account);
+  const text = useDebounced(search.q ?? '', 200);
+  const sort = sortIn(search.sort, streamColumns(account, false));
+  const query = useStreamSummaries(account, {
+    ...(text ? { 'filter[text]': text } : {}),
+    ...(search.view ? { 'filter[view]': search.view === 'idle' ? 'no_consumer' : search.view } : {}),
+    ...(sort ? { sort: sortText(sort) as NonNullable<StreamQuery['sort']> } : {}),
+  });
+  const { first, data: rows = NO_ROWS } = query;
+  const stale = Boolean(query.error && first);
+  const columns = useMemo(() => streamColumns(account, stale), [account, stale]);
   const filter = useRef<HTMLInputElement>(null);
-  const listed = useMemo(() => query.data?.data ?? [], [query.data]);
-  const all = useMemo(() => listed.filter((stream) => !keepsBucket(stream)), [listed]);
-  const ofBuckets = listed.length - all.length;
-  const rows = useMemo(() => arrange(search.view === 'buckets' ? listed : all, search), [listed, all, search]);
-  const counters = useMemo(() => new Map(listed.filter((stream) => !leaderless(stream.cluster)).map((stream) => [stream.name, big(stream.state.last_seq)])), [listed]);
-  const rates = useRates(`streams/${account}`, counters, query.dataUpdatedAt);
-  const sort = search.sort ?? 'name';
 
-  const setSearch = (change: Partial<StreamsSearch>) => {
-    const next = { ...search, ...change };
-    void navigate({
-      to: '/accounts/$account/streams',
-      params: { account },
-      search: Object.fromEntries(Object.entries(next).filter(([, value]) => value !== undefined && value !== '')),
-      replace: true,
-    });
-  };
+  const setSearch = (change: Parameters<typeof changed<StreamsSearch>>[1]) =>
+    void navigate({ to: '/accounts/$account/streams', params: { account }, search: changed(search, change), replace: true });
   const open = useCallback(
-    (stream: Stream) => void navigate({ to: '/accounts/$account/streams/$stream', params: { account, stream: stream.name } }),
+    (stream: StreamSummary) => void navigate({ to: '/accounts/$account/streams/$stream', params: { account, stream: stream.name } }),
     [navigate, account],
   );
-  const active = useTableKeys({ rows, id: nameOf, onOpen: open, copy: nameOf, filter });
-
-  const totals = all.reduce((sum, stream) => ({ messages: sum.messages + big(stream.state.messages), bytes: sum.bytes + BigInt(stream.state.bytes) }), { messages: 0n, bytes: 0n });
-  const unled = all.filter((stream) => leaderless(stream.cluster)).length;
-  const stale = Boolean(query.error && query.data);
+  const active = useTableKeys({ rows, id: streamId, onOpen: open, copy: streamId, filter });
+  const none = first?.counts.streams === 0 && first.sample.complete && !search.view;
 
   return (
     <>
@@ -114,22 +79,23 @@ export function StreamsPage() {
         tab="Streams"
         title="Streams"
         facts={
-          query.data ? (
-            <span>
-              {plural(all.length, 'stream')}, {unled ? `${count(unled)} without a leader` : `${shortCount(totals.messages)} messages, ${bytes(totals.bytes)} stored`}
-            </span>
+          first ? (
+            <>
+              <span>
+                {plural(first.sample.streams - first.counts.buckets, 'stream')},{' '}
+                {first.totals.without_leader
+                  ? `${count(first.totals.without_leader)} without a leader`
+                  : `${shortCount(first.totals.messages)} messages, ${bytes(first.totals.bytes)} stored`}
+              </span>
+              <SampleWords sample={first.sample} />
+            </>
           ) : null
         }
-        actions={
-          <GuardedLink needs="streams:write" look="primary" to="/accounts/$account/streams/~new" params={{ account }}>
-            <IconPlus size={15} stroke={1.8} aria-hidden="true" />
-            Create stream
-          </GuardedLink>
-        }
+        actions={<CreateStream account={account} />}
       />
       {stale ? <Reconnecting query={{ ...query, error: asApiError(query.error) }} /> : null}
       {query.isPending ? <Loading what={`streams of ${here.account.name}`} columns={['Name', 'Subjects', 'Messages', 'Size']} /> : null}
-      {query.error && !query.data ? (
+      {query.error && !first ? (
         <ErrorPanel
           what="Streams could not be read"
           error={asApiError(query.error)}
@@ -137,36 +103,30 @@ export function StreamsPage() {
           onRetry={() => void query.refetch()}
         />
       ) : null}
-      {query.data && all.length === 0 && search.view !== 'buckets' ? (
+      {none ? (
         <Empty title="No stream yet">
           <p className="ink2">
             A stream keeps what is published on its subjects until you say otherwise. Messages on subjects without a stream go to whoever listens now, and are gone.
           </p>
           <Command>nats stream add ORDERS --subjects "orders.&gt;" --defaults</Command>
-          <GuardedLink needs="streams:write" look="primary" to="/accounts/$account/streams/~new" params={{ account }}>
-            <IconPlus size={15} stroke={1.8} aria-hidden="true" />
-            Create stream
-          </GuardedLink>
+          <CreateStream account={account} />
         </Empty>
       ) : null}
-      {all.length > 0 || (query.data && search.view === 'buckets') ? (
+      {first && !none ? (
         <>
-          <div className="toolbar">
-            <label className="input quiet fill" style={{ width: 250 }}>
-              <IconFilter size={15} stroke={1.6} aria-hidden="true" />
-              <span className="vh">Filter streams</span>
-              <input ref={filter} placeholder="Name or subject" value={search.q ?? ''} onChange={(event) => setSearch({ q: event.target.value })} />
-            </label>
+          <div className="toolbar" style={{ flexWrap: 'wrap' }}>
+            <TextFilter ref={filter} label="Filter streams" placeholder="Name or subject" value={search.q ?? ''} onChange={(q) => setSearch({ q })} />
             <Views
               label="Views"
               className="to-end"
               value={search.view ?? 'all'}
               onChange={(value) => setSearch({ view: value === 'all' ? undefined : value })}
               options={[
-                { value: 'all', label: `All ${all.length}` },
-                { value: 'workqueue', label: `Work queues ${all.filter(VIEW.workqueue).length}` },
-                { value: 'idle', label: `No consumer ${all.filter(VIEW.idle).length}` },
-                ...(ofBuckets ? [{ value: 'buckets' as const, label: `Of buckets ${ofBuckets}` }] : []),
+                { value: 'all', label: `All ${count(first.counts.streams)}` },
+                { value: 'needs_look', label: `Needs a look ${count(first.counts.needs_look)}` },
+                { value: 'workqueue', label: `Work queues ${count(first.counts.workqueue)}`, className: 'from-desk' },
+                { value: 'idle', label: `No consumer ${count(first.counts.no_consumer)}`, className: 'from-desk' },
+                ...(first.counts.buckets ? [{ value: 'buckets' as const, label: `Of buckets ${count(first.counts.buckets)}` }] : []),
               ]}
             />
           </div>
@@ -179,116 +139,25 @@ export function StreamsPage() {
               ]}
               onClear={() => setSearch({ q: undefined, view: undefined })}
             >
-              {plural(all.length, 'stream')} in this account.{' '}
-              {search.q && closest(search.q, all.map(nameOf)) ? (
-                <>
-                  Closest name:{' '}
-                  <Link to="/accounts/$account/streams/$stream" params={{ account, stream: closest(search.q, all.map(nameOf)) ?? '' }} className="mono">
-                    {closest(search.q, all.map(nameOf))}
-                  </Link>
-                  .
-                </>
-              ) : null}
+              {plural(first.counts.streams, 'stream')} in this account. {text ? <ClosestName account={account} text={text} /> : null}
             </NoMatch>
           ) : (
-            <table className={stale ? 'sticky pick stale-values' : 'sticky pick'}>
-              <caption className="vh">Streams in {here.account.name}</caption>
-              <thead>
-                <tr>
-                  <Head column="name" sort={sort} onSort={(column) => setSearch({ sort: column === 'name' ? undefined : column })}>
-                    Name
-                  </Head>
-                  <th className="from-desk">Subjects</th>
-                  <th className="from-desk from-wide">Retention</th>
-                  <Head column="messages" sort={sort} onSort={(column) => setSearch({ sort: column })} className="num">
-                    Messages
-                  </Head>
-                  <Head column="bytes" sort={sort} onSort={(column) => setSearch({ sort: column })} className="num from-desk">
-                    Size
-                  </Head>
-                  <th className="num from-desk">In</th>
-                  <th className="num from-desk from-1060">Consumers</th>
-                  <th className="from-desk">Replicas</th>
-                  <Head column="last" sort={sort} onSort={(column) => setSearch({ sort: column })} className="num from-desk from-wide">
-                    Last in
-                  </Head>
-                </tr>
-              </thead>
-              <tbody>
-                {rows.map((stream) => {
-                  const finding = streamFinding(stream);
-                  const measured = rates(stream.name);
-                  return (
-                    <tr key={stream.name} id={`row-${stream.name}`} className={active === stream.name ? 'at-keys' : undefined} onClick={() => open(stream)}>
-                      <td>
-                        <span className="line">
-                          <StateMark state={stale ? 'stale' : finding.state} hidden={stale ? 'Old value' : finding.word} />
-                          <Link
-                            className="resource"
-                            to="/accounts/$account/streams/$stream"
-                            params={{ account, stream: stream.name }}
-                            onClick={(event) => event.stopPropagation()}
-                          >
-                            {stream.name}
-                          </Link>
-                        </span>
-                        <div className="only-phone tiny ink3" style={{ paddingLeft: 18 }}>
-                          <Held cluster={stream.cluster}>{bytes(stream.state.bytes)}</Held>
-                          {measured === null ? '' : `, ${rate(measured)} in`}
-                        </div>
-                      </td>
-                      <td className="from-desk">
-                        {stream.mirror ? (
-                          <span className="ink2">
-                            mirror of <span className="mono">{stream.mirror.name}</span>
-                          </span>
-                        ) : stream.subjects.length === 0 && stream.sources?.length ? (
-                          <span className="ink2">{plural(stream.sources.length, 'source')}</span>
-                        ) : (
-                          <SubjectList subjects={stream.subjects} />
-                        )}
-                      </td>
-                      <td className="ink2 nowrap from-desk from-wide">{retentionWords(stream)}</td>
-                      <td className={stream.state.messages === '0' ? 'num ink3' : 'num'}>
-                        <Held cluster={stream.cluster}>{count(stream.state.messages)}</Held>
-                        <div className="only-phone">
-                          <QuorumMark replicas={stream.num_replicas} cluster={stream.cluster} />
-                        </div>
-                      </td>
-                      <td className="num from-desk">
-                        <Held cluster={stream.cluster}>
-                          <Exact value={bytes(stream.state.bytes)} exact={exactBytes(stream.state.bytes)} className={stream.state.bytes === 0 ? 'ink3' : ''} />
-                        </Held>
-                      </td>
-                      <td className={measured ? 'num from-desk' : 'num from-desk ink3'} title={measured === null ? 'Measured after the second read' : 'Measured over the last 30 s'}>
-                        {measured === null ? '–' : rate(measured)}
-                      </td>
-                      <td className={stream.state.consumer_count === 0 ? 'num ink3 from-desk from-1060' : 'num from-desk from-1060'}><Held cluster={stream.cluster}>{count(stream.state.consumer_count)}</Held></td>
-                      <td className="from-desk">
-                        <QuorumMark replicas={stream.num_replicas} cluster={stream.cluster} />
-                      </td>
-                      <td className="num ink3 from-desk from-wide">
-                        <Held cluster={stream.cluster}>
-                          {stream.state.last_time && stream.state.last_seq !== '0' ? (
-                            <Exact value={fromNow(stream.state.last_time, now)} exact={exactTime(stream.state.last_time, zone)} />
-                          ) : (
-                            'never'
-                          )}
-                        </Held>
-                      </td>
-                    </tr>
-                  );
-                })}
-              </tbody>
-            </table>
+            <DataTable
+              caption={`Streams in ${here.account.name}`}
+              className={stale ? 'sticky stale-values' : 'sticky'}
+              columns={columns}
+              rows={rows}
+              rowId={streamId}
+              sort={sort}
+              onSort={(next) => setSearch({ sort: sortText(next) })}
+              onOpen={open}
+              active={active}
+            />
           )}
-          <div className="table-foot">
-            <span>
-              {rows.length} of {search.view === 'buckets' ? ofBuckets : all.length}
-              {query.data?.page.next ? ' read; the account has more than the 500 shown' : ''}
-            </span>
+          <MoreRows pages={query}>
+            <span>{count(first.total)} in all{sort ? '' : ', trouble first'}</span>
             <KeysHint copies="name" />
-          </div>
+          </MoreRows>
         </>
       ) : null}
     </>

@@ -54,7 +54,7 @@ it('turns a 412 into a choice and adds only my field to theirs', async () => {
 it('says what failed with code and request id, and reads again on a press', async () => {
   const state = freightState();
   const { api, user } = renderApp(`${A}/streams`, state);
-  api.faults.push({ method: 'GET', path: /streams$/, status: 422, code: 'broker_rejected', detail: 'The broker said no.' });
+  api.faults.push({ method: 'GET', path: /stream-summaries$/, status: 422, code: 'broker_rejected', detail: 'The broker said no.' });
   expect(await screen.findByText('Streams could not be read')).toBeTruthy();
   expect(screen.getByText('broker_rejected')).toBeTruthy();
   expect(screen.getByText(/^req_/)).toBeTruthy();

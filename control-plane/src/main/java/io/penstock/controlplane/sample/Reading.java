@@ -207,7 +207,7 @@ final class Reading {
         return new Rows(distinct(rows, most), total, false);
     }
 
-    /** A row comes twice when another is added before it between two pages. */
+    /** A row comes twice when another is added before it between two pages, or when two regions have its name. */
     private static List<JsonNode> distinct(List<JsonNode> rows, int most) {
         Map<String, JsonNode> byName = new HashMap<>();
         rows.stream().limit(most).forEach(row -> byName.put(row.path("name").asText(nameOf(row)), row));

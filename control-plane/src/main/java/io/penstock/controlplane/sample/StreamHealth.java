@@ -20,6 +20,9 @@ final class StreamHealth {
         replicas(stream.info()).ifPresent(found::add);
         fill(stream.info()).ifPresent(found::add);
         origins(stream.status()).ifPresent(found::add);
+        if (!stream.info().path("conflicts").isEmpty()) {
+            found.add(new Health(State.FAULT, "conflict", "Its name or subjects are also in another region"));
+        }
         found.sort(Comparator.comparing(Health::state));
         return List.copyOf(found);
     }
@@ -38,6 +41,9 @@ final class StreamHealth {
         if (!troubled.isEmpty()) {
             String who = troubled.size() == 1 ? "A consumer needs" : Health.count(troubled.size()) + " consumers need";
             return new Health(troubled.getFirst(), "consumers", who + " a look");
+        }
+        if (stream.info().hasNonNull("superseded_by")) {
+            return new Health(State.HELD, "superseded", "Replaced by its promoted mirror");
         }
         return stream.info().at("/config/sealed").asBoolean()
                 ? new Health(State.HELD, "sealed", "Sealed")

@@ -43,6 +43,8 @@ class HealthTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', nullValues = "-", textBlock = """
             {}                                                                                           | steady | -
             {'config':{'sealed':true}}                                                                   | held   | sealed
+            {'superseded_by':{'stream':'T'}}                                                             | held   | superseded
+            {'conflicts':[{'kind':'name'}]}                                                              | fault  | conflict
             {'config':{'discard':'old','max_msgs':10},'state':{'messages':10}}                           | steady | -
             {'config':{'discard':'new','max_msgs':100},'state':{'messages':79}}                          | steady | -
             {'config':{'discard':'new','max_bytes':100},'state':{'bytes':80}}                            | watch  | nearly_full

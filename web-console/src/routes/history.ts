@@ -1,0 +1,30 @@
+import { createRoute, lazyRouteComponent } from '@tanstack/react-router';
+import { account } from './parents';
+
+export interface ConsumersSearch {
+  q?: string;
+  view?: 'needs_look' | 'held';
+  /** As the API takes it; without it, trouble comes first. */
+  sort?: string;
+}
+
+const consumerList = createRoute({
+  getParentRoute: () => account,
+  path: '/consumers',
+  staticData: { crumb: { text: 'Consumers' } },
+  validateSearch: (search: Record<string, unknown>): ConsumersSearch => ({
+    ...(search.q !== undefined && search.q !== '' ? { q: String(search.q) } : {}),
+    ...(search.view === 'needs_look' || search.view === 'held' ? { view: search.view } : {}),
+    ...(typeof search.sort === 'string' ? { sort: search.sort } : {}),
+  }),
+  component: lazyRouteComponent(() => import('../pages/consumers/ConsumersPage'), 'ConsumersPage'),
+});
+
+const metrics = createRoute({
+  getParentRoute: () => account,
+  path: '/metrics',
+  staticData: { crumb: { text: 'Metrics' } },
+  component: lazyRouteComponent(() => import('../history/MetricsPage'), 'MetricsPage'),
+});
+
+export const historyRoutes = [consumerList, metrics] as const;
