@@ -83,7 +83,7 @@ test('dark is kept over a reload and needs no injected style', async ({ page, ur
 test('old values stay and are marked when the broker gives no answer', async ({ page, api, url }) => {
   await page.goto(`${url}${A}/streams`);
   await expect(page.getByRole('link', { name: 'ORDERS', exact: true })).toBeVisible();
-  api.faults.push({ method: 'GET', path: /streams$/, status: 504, code: 'broker_timeout', detail: 'The broker gave no answer in 5 s.' });
+  api.faults.push({ method: 'GET', path: /stream-summaries$/, status: 504, code: 'broker_timeout', detail: 'The broker gave no answer in 5 s.' });
   await expect(page.getByText('Live values stopped at')).toBeVisible({ timeout: 20_000 });
   await expect(page.getByRole('link', { name: 'ORDERS', exact: true })).toBeVisible();
   api.faults = [];

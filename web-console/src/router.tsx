@@ -7,6 +7,7 @@ import { consumerRoutes } from './routes/consumers';
 import { credentials } from './routes/credentials';
 import { messageRoutes, streamDetail } from './routes/messages';
 import { linkRoutes } from './routes/links';
+import { historyRoutes } from './routes/history';
 import { account, stream, streams } from './routes/parents';
 import { streamCreate, streamEdit } from './routes/stream-forms';
 import { streamList } from './routes/stream-list';
@@ -185,6 +186,7 @@ const routeTree = root.addChildren([
     ]),
     ...bucketRoutes,
     deadLetters,
+    ...historyRoutes,
     ...messageRoutes,
     ...linkRoutes,
     sharing,

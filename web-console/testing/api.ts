@@ -11,6 +11,7 @@ import { SharingRoutes } from './sharing-routes';
 import { passwordReset, signUp } from './signup-routes';
 import { linkAnswer } from './link-routes';
 import { connectInfo, regionList } from './region-routes';
+import { historyAnswer } from './history-routes';
 import { StaffRoutes } from './staff-routes';
 import { StreamRoutes } from './stream-routes';
 import type { Account } from '../src/api/types';
@@ -228,6 +229,8 @@ export class TestingApi {
   private account(call: Call): Answer {
     const [, , id, part, name] = call.parts;
     if (id !== IDS.account) throw new Refusal(404, 'not_found', 'No such account.');
+    const history = historyAnswer(this.state, call);
+    if (history) return history;
     switch (part) {
       case undefined:
         return this.settings.answer(call);

@@ -9,13 +9,13 @@ export const DATA: readonly Shot[] = [
   { name: 'streams-empty', path: `${A}/streams`, state: 'fresh' },
   { name: 'streams-no-match', path: `${A}/streams?q=ordr` },
   { name: 'streams-error', path: `${A}/streams`, act: async (page, api) => {
-    api.faults.push({ method: 'GET', path: /streams$/, status: 504, code: 'broker_timeout', detail: 'The control plane asked the broker for streams and got no answer in 5 s.' });
+    api.faults.push({ method: 'GET', path: /stream-summaries$/, status: 504, code: 'broker_timeout', detail: 'The control plane asked the broker for streams and got no answer in 5 s.' });
     await page.reload();
     await page.getByText('Streams could not be read').waitFor();
   } },
   { name: 'streams-reconnecting', path: `${A}/streams`, act: async (page, api) => {
     await page.getByText('ORDERS', { exact: true }).waitFor();
-    api.faults.push({ method: 'GET', path: /streams$/, status: 504, code: 'broker_timeout', detail: 'The broker gave no answer in 5 s.' });
+    api.faults.push({ method: 'GET', path: /stream-summaries$/, status: 504, code: 'broker_timeout', detail: 'The broker gave no answer in 5 s.' });
     await page.getByText('Live values stopped').waitFor({ timeout: 20_000 });
   } },
   { name: 'stream', path: `${A}/streams/ORDERS`, act: measured },
@@ -119,8 +119,8 @@ export const DATA: readonly Shot[] = [
   } },
   { name: 'objects', path: `${A}/objects` },
   { name: 'object-bucket', path: `${A}/objects/labels` },
-  { name: 'streams-loading', path: `${A}/streams`, act: (page, api) => whileReading(page, api, /\/streams$/) },
-  { name: 'streams-forbidden', path: `${A}/streams`, before: (api) => api.faults.push({ method: 'GET', path: /streams$/, status: 403, code: 'permission_denied', detail: 'You are Billing in Meridian Freight. Listing streams needs streams:read.' }) },
+  { name: 'streams-loading', path: `${A}/streams`, act: (page, api) => whileReading(page, api, /\/stream-summaries$/) },
+  { name: 'streams-forbidden', path: `${A}/streams`, before: (api) => api.faults.push({ method: 'GET', path: /stream-summaries$/, status: 403, code: 'permission_denied', detail: 'You are Billing in Meridian Freight. Listing streams needs streams:read.' }) },
   { name: 'streams-long', path: `${A}/streams`, before: longNames, act: measured },
   { name: 'stream-long', path: `${A}/streams/${LONG_STREAM}`, before: longNames },
   { name: 'stream-long-consumers', path: `${A}/streams/${LONG_STREAM}?tab=consumers`, before: longNames },

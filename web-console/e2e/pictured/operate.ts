@@ -27,7 +27,7 @@ export const OPERATE: readonly Shot[] = [
     await page.getByRole('button', { name: /Your account/ }).click();
     await page.getByRole('menuitem', { name: 'Dark' }).waitFor();
   } },
-  { name: 'overview-error', path: A, before: (api) => api.faults.push({ method: 'GET', path: /\/streams$/, status: 504, code: 'broker_timeout', detail: 'The control plane asked the broker for streams and got no answer in 5 s.' }) },
+  { name: 'overview-error', path: A, before: (api) => api.faults.push({ method: 'GET', path: /\/\/overview$/, status: 504, code: 'broker_timeout', detail: 'The control plane asked the broker for streams and got no answer in 5 s.' }) },
   { name: 'cluster-error', path: `${A}/cluster`, before: (api) => api.faults.push({ method: 'GET', path: /\/cluster$/, status: 504, code: 'broker_timeout', detail: 'The control plane asked the broker for its nodes and got no answer in 5 s.' }) },
   { name: 'audit-empty', path: `${A}/audit`, state: 'fresh' },
   { name: 'account-switcher', path: `${A}/streams`, anew: true, act: async (page) => {
