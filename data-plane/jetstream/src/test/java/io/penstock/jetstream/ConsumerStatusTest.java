@@ -73,6 +73,19 @@ class ConsumerStatusTest {
     }
 
     @Test
+    void timesALateAckFromTheDeliveryThatItAnswers() {
+        worker.put("\"ack_wait\":" + 2 * SECOND);
+        Message first = worker.fetch(1).getFirst();
+        node.loop.advance(2 * SECOND + SECOND / 10);
+        worker.fetch(1);
+        node.loop.advance(SECOND);
+        worker.answer("+ACK", first);
+        JsonNode status = worker.status();
+        assertThat(status.get("redeliveries").asLong()).isEqualTo(1);
+        assertThat(status.at("/ack_latency/max").asLong()).isBetween(3 * SECOND, 3 * SECOND + SECOND / 2);
+    }
+
+    @Test
     void listsPendingMessagesInPages() {
         worker.put("");
         List<Message> messages = worker.fetch(4);

@@ -17,6 +17,9 @@ import java.util.function.Supplier;
  * Owned by the loop.
  */
 public final class AckProcessor {
+    /** Bounds the work for one late ack. */
+    private static final int MOST_OVERRUNS = 64;
+
     private static final String DELETED = "Unacknowledged message was deleted";
 
     /** What an advisory counts for in an {@link Allowance}. */
@@ -98,7 +101,7 @@ public final class AckProcessor {
             return;
         }
         if (body.kind() == AckBody.Kind.ACK || body.kind() == AckBody.Kind.NEXT) {
-            ack(entry, entry == null ? ack.streamSequence() : entry.streamSequence(), now);
+            ack(entry, entry == null ? ack.streamSequence() : entry.streamSequence(), ack.deliveries(), now);
         } else if (entry != null) {
             switch (body.kind()) {
                 case NAK -> nak(entry, ack, body.delayNanos());
@@ -109,10 +112,10 @@ public final class AckProcessor {
         }
     }
 
-    private void ack(PendingSet.Entry entry, long sequence, long now) {
+    private void ack(PendingSet.Entry entry, long sequence, long delivery, long now) {
         if (entry != null) {
             long taken = Math.max(0, now - deliveredAt(entry));
-            counts().took(taken);
+            counts().took(taken + overrun(entry, delivery));
             AckSampler.report(context, progress.live(), entry, taken);
         }
         if (isCumulative(sequence)) {
@@ -121,6 +124,16 @@ public final class AckProcessor {
             counts().acked(1);
             finished(sequence);
         }
+    }
+
+    /** The waits that ran out between the delivery that an ack answers and the latest one. */
+    private long overrun(PendingSet.Entry entry, long answered) {
+        long nanos = 0;
+        int missed = Math.clamp(entry.deliveries() - Math.max(1, answered), 0, MOST_OVERRUNS);
+        for (int delivery = entry.deliveries() - missed; delivery < entry.deliveries(); delivery++) {
+            nanos += Math.min(progress.live().ackWait(delivery), Long.MAX_VALUE / (2 * MOST_OVERRUNS));
+        }
+        return nanos;
     }
 
     private boolean isCumulative(long sequence) {
