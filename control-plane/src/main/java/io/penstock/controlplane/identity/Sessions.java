@@ -12,15 +12,10 @@ import jakarta.persistence.EntityManager;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
-import java.security.SecureRandom;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import javax.crypto.Cipher;
-import javax.crypto.spec.GCMParameterSpec;
-import javax.crypto.spec.SecretKeySpec;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
 /**
@@ -33,11 +28,6 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
  */
 @ApplicationScoped
 public class Sessions {
-    private static final int NONCE_BYTES = 12;
-    private static final int TAG_BITS = 128;
-
-    private final SecureRandom random = new SecureRandom();
-
     @Inject
     EntityManager database;
 
@@ -109,34 +99,19 @@ public class Sessions {
 
     private byte[] seal(byte[] hash, Tokens tokens) {
         try {
-            byte[] nonce = new byte[NONCE_BYTES];
-            random.nextBytes(nonce);
-            byte[] text = cipher(Cipher.ENCRYPT_MODE, hash, nonce).doFinal(json.writeValueAsBytes(tokens));
-            byte[] out = Arrays.copyOf(nonce, NONCE_BYTES + text.length);
-            System.arraycopy(text, 0, out, NONCE_BYTES, text.length);
-            return out;
-        } catch (GeneralSecurityException | JsonProcessingException impossible) {
+            return secrets.seal("session", hash, json.writeValueAsBytes(tokens));
+        } catch (JsonProcessingException impossible) {
             throw new IllegalStateException("cannot seal a session", impossible);
         }
     }
 
     private Tokens unseal(byte[] hash, byte[] sealed) {
         try {
-            byte[] nonce = Arrays.copyOf(sealed, NONCE_BYTES);
-            byte[] text =
-                    cipher(Cipher.DECRYPT_MODE, hash, nonce).doFinal(sealed, NONCE_BYTES, sealed.length - NONCE_BYTES);
-            return json.readValue(text, Tokens.class);
+            return json.readValue(secrets.unseal("session", hash, sealed), Tokens.class);
         } catch (GeneralSecurityException | IOException damaged) {
             throw new IllegalStateException(
                     "a session record cannot be opened; was penstock.session.secret changed?", damaged);
         }
-    }
-
-    private Cipher cipher(int mode, byte[] hash, byte[] nonce) throws GeneralSecurityException {
-        Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-        cipher.init(mode, new SecretKeySpec(secrets.key("session"), "AES"), new GCMParameterSpec(TAG_BITS, nonce));
-        cipher.updateAAD(hash);
-        return cipher;
     }
 
     private static byte[] hash(String id) {

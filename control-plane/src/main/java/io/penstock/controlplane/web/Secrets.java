@@ -2,11 +2,15 @@ package io.penstock.controlplane.web;
 
 import jakarta.inject.Inject;
 import jakarta.inject.Singleton;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
+import java.util.Arrays;
 import java.util.Base64;
+import javax.crypto.Cipher;
 import javax.crypto.Mac;
+import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 
@@ -16,6 +20,9 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
  */
 @Singleton
 public final class Secrets {
+    private static final int NONCE_BYTES = 12;
+    private static final int TAG_BITS = 128;
+
     private final byte[] root;
     private final Cursors cursors;
     private final SecureRandom random = new SecureRandom();
@@ -43,10 +50,40 @@ public final class Secrets {
         return hmac(key(label), value);
     }
 
-    public String token(int bytes) {
+    public byte[] random(int bytes) {
         byte[] entropy = new byte[bytes];
         random.nextBytes(entropy);
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(entropy);
+        return entropy;
+    }
+
+    public String token(int bytes) {
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(random(bytes));
+    }
+
+    /** A nonce followed by the AES-256-GCM ciphertext, which opens only for the same label and {@code owner}. */
+    public byte[] seal(String label, byte[] owner, byte[] plain) {
+        byte[] nonce = random(NONCE_BYTES);
+        try {
+            byte[] text = cipher(Cipher.ENCRYPT_MODE, label, owner, nonce).doFinal(plain);
+            return ByteBuffer.allocate(NONCE_BYTES + text.length)
+                    .put(nonce)
+                    .put(text)
+                    .array();
+        } catch (GeneralSecurityException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+    }
+
+    public byte[] unseal(String label, byte[] owner, byte[] sealed) throws GeneralSecurityException {
+        return cipher(Cipher.DECRYPT_MODE, label, owner, Arrays.copyOf(sealed, NONCE_BYTES))
+                .doFinal(sealed, NONCE_BYTES, sealed.length - NONCE_BYTES);
+    }
+
+    private Cipher cipher(int mode, String label, byte[] owner, byte[] nonce) throws GeneralSecurityException {
+        Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
+        cipher.init(mode, new SecretKeySpec(key(label), "AES"), new GCMParameterSpec(TAG_BITS, nonce));
+        cipher.updateAAD(owner);
+        return cipher;
     }
 
     /** Six digits. */
@@ -54,7 +91,8 @@ public final class Secrets {
         return String.format("%06d", random.nextInt(1_000_000));
     }
 
-    private static byte[] hmac(byte[] key, String value) {
+    /** HMAC-SHA256. */
+    public static byte[] hmac(byte[] key, String value) {
         try {
             Mac mac = Mac.getInstance("HmacSHA256");
             mac.init(new SecretKeySpec(key, "HmacSHA256"));
