@@ -5,11 +5,11 @@ import java.net.UnknownHostException;
 import java.util.regex.Pattern;
 
 /** A network, IPv4 or IPv6. An IPv4 address that comes mapped into IPv6 counts as IPv4. */
-record Cidr(byte[] network, int bits) {
+public record Cidr(byte[] network, int bits) {
     private static final Pattern ADDRESS = Pattern.compile("[0-9.]{7,15}|[0-9A-Fa-f:.]{2,45}");
 
     /** Reads `203.0.113.0/24`, `2001:db8::/32`, or one address. Fails with IllegalArgumentException, also when bits of the host are set. */
-    static Cidr parse(String text) {
+    public static Cidr parse(String text) {
         String[] parts = text.split("/", -1);
         if (parts.length > 2 || !parts[0].matches(ADDRESS.pattern())) {
             throw malformed(text);
@@ -29,11 +29,14 @@ record Cidr(byte[] network, int bits) {
         return cidr;
     }
 
-    boolean contains(String ip) {
+    public boolean contains(String ip) {
         if (ip == null || !ip.matches(ADDRESS.pattern())) {
             return false;
         }
-        byte[] other = address(ip);
+        return covers(address(ip));
+    }
+
+    public boolean covers(byte[] other) {
         if (other.length != network.length) {
             return false;
         }

@@ -22,9 +22,9 @@ import java.util.stream.Stream;
 
 /** Finds the consumers that have a dead-letter subject, and the streams that store their dead letters. */
 @ApplicationScoped
-class DeadLetterPlaces {
+public class DeadLetterPlaces {
     /** Marks a stream that was made for dead letters, so that those of deleted consumers are found. */
-    static final String MARK = "penstock.dead_letters";
+    public static final String MARK = "penstock.dead_letters";
 
     /** The most streams whose consumers one page of consumers looks at. */
     private static final int MAX_STREAMS_VISITED = 200;

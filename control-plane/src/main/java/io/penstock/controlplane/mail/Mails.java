@@ -45,6 +45,14 @@ public class Mails {
         }
     }
 
+    /** One attempt, for a caller that retries by itself. Each attempt at a mail passes the same {@code id}. */
+    public void attempt(String id, String to, String subject, String text, String title, String html) {
+        sendOnce(Mail.withText(to, subject, text)
+                .setHtml(page(title, html))
+                .addHeader("Message-ID", "<" + id + "@" + publicUrl.getHost() + ">")
+                .addHeader("Auto-Submitted", "auto-generated"));
+    }
+
     /**
      * On an event loop: from another thread the client may begin to listen on a new connection only after the server's greeting
      * has come, and then waits for it for ever.

@@ -36,6 +36,7 @@ public class QuickProfile implements QuarkusTestProfile {
                 "1s"));
         // Tests run the rounds of the two feeds themselves.
         config.put("penstock.billing.feed-every", "off");
+        config.put("penstock.alerts.webhook-allow", TestingReceiver.ALLOWED);
         return config;
     }
 

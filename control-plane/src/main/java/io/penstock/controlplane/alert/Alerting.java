@@ -1,0 +1,165 @@
+package io.penstock.controlplane.alert;
+
+import io.penstock.controlplane.account.AccountEntity;
+import io.penstock.controlplane.account.AccountViews;
+import io.penstock.controlplane.advisor.Reviewed;
+import io.penstock.controlplane.advisor.StoredJson;
+import io.penstock.controlplane.advisor.Target;
+import io.penstock.controlplane.history.Sampled;
+import io.penstock.controlplane.history.Samples;
+import io.penstock.controlplane.tenancy.Tenancy;
+import io.penstock.controlplane.web.Ids;
+import jakarta.enterprise.context.ApplicationScoped;
+import jakarta.enterprise.event.Observes;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Opens, fires and resolves an account's alerts after each check. It runs in the check's transaction and under its lock, so each
+ * change happens once, whichever control plane took the sample.
+ */
+@ApplicationScoped
+class Alerting {
+    private final RuleRepository rules;
+    private final AlertRepository alerts;
+    private final ChannelRepository channels;
+    private final AccountViews accounts;
+    private final Outbox outbox;
+    private final AlertLimits limits;
+    private final StoredJson json;
+    private final Ids ids;
+    private final Clock clock;
+    private final Tenancy tenancy;
+    private final Samples samples;
+
+    Alerting(
+            RuleRepository rules,
+            AlertRepository alerts,
+            ChannelRepository channels,
+            AccountViews accounts,
+            Outbox outbox,
+            AlertLimits limits,
+            StoredJson json,
+            Ids ids,
+            Clock clock,
+            Tenancy tenancy,
+            Samples samples) {
+        this.tenancy = tenancy;
+        this.samples = samples;
+        this.rules = rules;
+        this.alerts = alerts;
+        this.channels = channels;
+        this.accounts = accounts;
+        this.outbox = outbox;
+        this.limits = limits;
+        this.json = json;
+        this.ids = ids;
+        this.clock = clock;
+    }
+
+    /** An idle account is sampled rarely, which would make its alerts late. */
+    void keepAwake(@Observes Sampled event) {
+        String account = event.sample().accountId();
+        if (tenancy.runAs(event.orgId(), _ -> rules.count("accountId = ?1 and enabled", account)) > 0) {
+            samples.wake(event.orgId(), account);
+        }
+    }
+
+    void reviewed(@Observes Reviewed event) {
+        AccountEntity account = event.account();
+        List<RuleEntity> enabled = rules.list("accountId = ?1 and enabled order by id", account.id);
+        if (enabled.isEmpty()) {
+            return;
+        }
+        Condition.Seen seen = Condition.Seen.of(
+                event.sample(), event.entries(), accounts.limits(account).connections());
+        Map<String, List<AlertEntity>> open =
+                alerts.open(account.id).stream().collect(Collectors.groupingBy(alert -> alert.ruleId));
+        enabled.forEach(rule -> evaluate(account, rule, open.getOrDefault(rule.id, List.of()), seen));
+    }
+
+    /** Pending alerts start again under the new condition. With {@code ended}, the firing ones are closed. */
+    void ruleChanged(AccountEntity account, RuleEntity rule, boolean ended) {
+        alerts.open(account.id).stream()
+                .filter(alert -> alert.ruleId.equals(rule.id) && (ended || alert.state == AlertEntity.State.PENDING))
+                .forEach(alert -> end(account, alert, AlertEntity.Resolution.RULE_CHANGED));
+    }
+
+    private void evaluate(AccountEntity account, RuleEntity rule, List<AlertEntity> open, Condition.Seen seen) {
+        Condition condition = json.read(rule.condition, Condition.class);
+        Instant now = seen.sample().sample().time();
+        Set<String> kept = new HashSet<>();
+        for (AlertEntity alert : open) {
+            Condition.Subject subject = new Condition.Subject(alert.kind, json.read(alert.target, Target.class));
+            Condition.State state = condition.state(subject, seen);
+            if (state instanceof Condition.State.Ended(AlertEntity.Resolution resolution)) {
+                end(account, alert, resolution);
+                continue;
+            }
+            kept.add(subject.key());
+            if (state instanceof Condition.State.Holds holds) {
+                fireIfDue(account, rule, alert, holds, now.minus(condition.delay()));
+            }
+        }
+        // Two regions may list a stream of the same name, so a subject can come twice.
+        for (java.util.Iterator<Condition.Subject> next =
+                        condition.candidates(seen).iterator();
+                next.hasNext() && kept.size() < limits.openAlertsPerRule(); ) {
+            Condition.Subject subject = next.next();
+            if (condition.state(subject, seen) instanceof Condition.State.Holds holds && kept.add(subject.key())) {
+                fireIfDue(account, rule, pending(rule, holds, now), holds, now.minus(condition.delay()));
+            }
+        }
+    }
+
+    private AlertEntity pending(RuleEntity rule, Condition.State.Holds holds, Instant now) {
+        AlertEntity alert = new AlertEntity();
+        alert.id = ids.next("alrt");
+        alert.orgId = rule.orgId;
+        alert.accountId = rule.accountId;
+        alert.ruleId = rule.id;
+        alert.kind = holds.subject().kind();
+        alert.target = json.write(holds.subject().target());
+        alert.state = AlertEntity.State.PENDING;
+        alert.since = now;
+        alert.notified = List.of();
+        describe(alert, rule, holds);
+        alerts.persist(alert);
+        return alert;
+    }
+
+    private void fireIfDue(
+            AccountEntity account, RuleEntity rule, AlertEntity alert, Condition.State.Holds holds, Instant dueSince) {
+        if (alert.state == AlertEntity.State.PENDING && !alert.since.isAfter(dueSince)) {
+            channels.lock(account.orgId);
+            describe(alert, rule, holds);
+            alert.state = AlertEntity.State.FIRING;
+            alert.firedAt = clock.instant();
+            alert.notified = outbox.firing(account, alert, rule.channelIds);
+        }
+    }
+
+    private void end(AccountEntity account, AlertEntity alert, AlertEntity.Resolution resolution) {
+        if (alert.state == AlertEntity.State.PENDING) {
+            alerts.delete(alert);
+            return;
+        }
+        channels.lock(account.orgId);
+        alert.state = AlertEntity.State.RESOLVED;
+        alert.resolution = resolution;
+        alert.resolvedAt = clock.instant();
+        outbox.resolved(account, alert);
+        alerts.prune(account.orgId, limits.resolvedAlerts());
+    }
+
+    private static void describe(AlertEntity alert, RuleEntity rule, Condition.State.Holds holds) {
+        alert.ruleName = rule.name;
+        alert.title = holds.title();
+        alert.detail = holds.detail().replace('\0', ' ');
+    }
+}

@@ -1,0 +1,69 @@
+package io.penstock.controlplane.alert;
+
+import io.penstock.controlplane.web.Secrets;
+import io.penstock.controlplane.webhook.WebhookSignature;
+import jakarta.inject.Singleton;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Optional;
+
+/** The signing keys of webhooks and the codes that confirm e-mail addresses. */
+@Singleton
+class ChannelSecrets {
+    static final Duration CODE_LIFE = Duration.ofDays(1);
+
+    private static final String KEY_LABEL = "webhook";
+    private static final int CODE_BYTES = 6;
+
+    private final Secrets secrets;
+    private final Clock clock;
+
+    ChannelSecrets(Secrets secrets, Clock clock) {
+        this.secrets = secrets;
+        this.clock = clock;
+    }
+
+    /** Replaces the channel's key, and returns it in the form that the tenant gets once. */
+    String newKey(ChannelEntity channel) {
+        byte[] key = secrets.random(WebhookSignature.KEY_BYTES);
+        channel.secret = secrets.seal(KEY_LABEL, owner(channel), key);
+        return WebhookSignature.secret(key);
+    }
+
+    /** Empty after the operator has changed {@code penstock.session.secret}. */
+    Optional<byte[]> key(ChannelEntity channel) {
+        try {
+            return Optional.of(secrets.unseal(KEY_LABEL, owner(channel), channel.secret));
+        } catch (GeneralSecurityException otherSecret) {
+            return Optional.empty();
+        }
+    }
+
+    /** Replaces the channel's code, and returns it in the form that is mailed. */
+    String newCode(ChannelEntity channel) {
+        String code = HexFormat.of().withUpperCase().formatHex(secrets.random(CODE_BYTES));
+        channel.codeMac = mac(channel, code);
+        channel.codeExpiresAt = clock.instant().plus(CODE_LIFE);
+        return code.replaceAll("(.{4})(?=.)", "$1-");
+    }
+
+    boolean accepts(ChannelEntity channel, String typed) {
+        String code = typed.replaceAll("[\\s\\h-]", "").toUpperCase(Locale.ROOT);
+        return channel.codeMac != null
+                && clock.instant().isBefore(channel.codeExpiresAt)
+                && MessageDigest.isEqual(channel.codeMac, mac(channel, code));
+    }
+
+    private byte[] mac(ChannelEntity channel, String code) {
+        return secrets.mac("channel-code", channel.id + " " + channel.target + " " + code);
+    }
+
+    private static byte[] owner(ChannelEntity channel) {
+        return channel.id.getBytes(StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,130 @@
+package io.penstock.controlplane;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.testing.ApiClient;
+import io.penstock.controlplane.testing.Await;
+import io.penstock.controlplane.testing.QuickProfile;
+import io.penstock.controlplane.testing.Tenant;
+import io.penstock.controlplane.testing.TestingBroker;
+import io.quarkus.test.junit.QuarkusTest;
+import io.quarkus.test.junit.TestProfile;
+import java.time.Duration;
+import java.util.Map;
+import java.util.UUID;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Findings over REST: their fixes, permissions and dismissal. */
+@QuarkusTest
+@TestProfile(QuickProfile.class)
+class AdvisorTest extends ApiTest {
+    private Tenant tenant;
+    private ApiClient api;
+
+    @BeforeEach
+    void prepare() {
+        tenant = Tenant.signedUp(base, "advised");
+        api = tenant.api();
+    }
+
+    @Test
+    void aFixIsTheChangeByHandAndEndsItsFinding() {
+        JsonNode finding = unlimitedStream();
+        assertThat(fix(api, finding, "?dry_run=true", Map.of()).text("removes.messages"))
+                .isEqualTo("0");
+        assertThat(maxBytes()).isEqualTo(-1);
+
+        assertThat(fix(api, finding, "", Map.of()).text("applied")).isEqualTo("true");
+        assertThat(maxBytes()).isEqualTo(50_000_000);
+        assertThat(listed("")).isEmpty();
+        assertThat(api.get("/v1/orgs/" + tenant.org() + "/audit-events").body().findValuesAsText("action"))
+                .contains("stream.updated", "finding.fixed");
+        assertThat(fix(api, finding, "", Map.of()).status()).isEqualTo(404);
+    }
+
+    @Test
+    void aFixIsRefusedAfterAChangeAndWithoutItsPermission() {
+        JsonNode finding = unlimitedStream();
+        ApiClient viewer = tenant.join(base, "viewer", null);
+        assertThat(fix(viewer, finding, "", Map.of()).text("params.permission")).isEqualTo("streams:write");
+        assertThat(fix(viewer, finding, "?dry_run=true", Map.of()).status()).isEqualTo(403);
+        assertThat(viewer.post(path(finding) + "/actions/dismiss", Map.of()).status())
+                .isEqualTo(403);
+
+        api.patch(tenant.accountPath() + "/streams/S", Map.of("description", "changed"), "If-Match", "*");
+        assertThat(fix(api, finding, "", Map.of()).code()).isEqualTo("version_mismatch");
+        assertThat(maxBytes()).isEqualTo(-1);
+    }
+
+    @Test
+    void revokingNeedsTheNameAndItsFindingNeedsTheRightToSeeCredentials() {
+        String issuance = api.post(
+                        tenant.accountPath() + "/credentials",
+                        Map.of("name", "spare"),
+                        "Idempotency-Key",
+                        UUID.randomUUID().toString())
+                .text("issuance.id");
+        assertThat(api.patch(tenant.accountPath() + "/advisor/settings", Map.of("unused_after", "0s"))
+                        .code())
+                .isEqualTo("validation_failed");
+        api.patch(tenant.accountPath() + "/advisor/settings", Map.of("unused_after", "1s"));
+        JsonNode finding = Await.until(Duration.ofSeconds(60), () -> check().get(0));
+        ApiClient narrow = ApiClient.withToken(base, tenant.token("admin", "streams:read", "streams:write"));
+        assertThat(narrow.get(tenant.accountPath() + "/findings").body().path("data"))
+                .isEmpty();
+        assertThat(fix(narrow, finding, "", Map.of("confirm", "spare")).status())
+                .isEqualTo(404);
+
+        assertThat(fix(api, finding, "", Map.of()).text("invalid_parameters.0.field"))
+                .isEqualTo("confirm");
+        assertThat(fix(api, finding, "", Map.of("confirm", "spare")).status()).isEqualTo(200);
+        assertThat(api.get("/v1/issuances/" + issuance).text("state")).isEqualTo("revoked");
+        assertThat(listed("")).isEmpty();
+    }
+
+    @Test
+    void aDismissalLastsOverChecksUntilItIsTakenBack() {
+        JsonNode finding = unlimitedStream();
+        api.post(path(finding) + "/actions/dismiss", Map.of("reason", "a scratch stream"));
+        assertThat(check()).isEmpty();
+        assertThat(listed("?filter[state]=dismissed").at("/0/dismissal/reason").asText())
+                .isEqualTo("a scratch stream");
+        api.post(path(finding) + "/actions/restore-finding", null);
+        assertThat(api.get(tenant.accountPath() + "/advisor").text("info")).isEqualTo("1");
+    }
+
+    private JsonNode unlimitedStream() {
+        api.post(tenant.accountPath() + "/streams", Map.of("name", "S"));
+        return check().get(0);
+    }
+
+    private long maxBytes() {
+        return bean(TestingBroker.class)
+                .config(tenant.account(), "S")
+                .path("max_bytes")
+                .asLong();
+    }
+
+    private JsonNode check() {
+        api.post(tenant.accountPath() + "/advisor/actions/check", null);
+        return listed("");
+    }
+
+    private JsonNode listed(String query) {
+        return api.get(tenant.accountPath() + "/findings" + query).body().path("data");
+    }
+
+    private String path(JsonNode finding) {
+        return tenant.accountPath() + "/findings/" + finding.path("id").asText();
+    }
+
+    private ApiClient.Answer fix(ApiClient who, JsonNode finding, String query, Map<String, String> body) {
+        return who.post(
+                path(finding) + "/actions/fix" + query,
+                body,
+                "If-Match",
+                finding.path("etag").asText());
+    }
+}

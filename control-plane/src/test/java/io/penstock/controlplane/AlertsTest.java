@@ -1,0 +1,333 @@
+package io.penstock.controlplane;
+
+import static io.penstock.controlplane.testing.SampleOf.consumer;
+import static io.penstock.controlplane.testing.SampleOf.stream;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.controlplane.history.Sampled;
+import io.penstock.controlplane.sample.Sample;
+import io.penstock.controlplane.testing.ApiClient;
+import io.penstock.controlplane.testing.Await;
+import io.penstock.controlplane.testing.PostgresResource;
+import io.penstock.controlplane.testing.QuickProfile;
+import io.penstock.controlplane.testing.SampleOf;
+import io.penstock.controlplane.testing.Tenant;
+import io.penstock.controlplane.testing.TestingReceiver;
+import io.penstock.controlplane.testing.TestingResolver;
+import io.penstock.controlplane.webhook.WebhookSignature;
+import io.quarkus.mailer.Mail;
+import io.quarkus.mailer.MockMailbox;
+import io.quarkus.test.junit.QuarkusTest;
+import io.quarkus.test.junit.TestProfile;
+import jakarta.enterprise.inject.spi.CDI;
+import java.io.IOException;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Channels, rules and deliveries. Samples come with times in the future, so the real sampler's are ignored. */
+@QuarkusTest
+@TestProfile(QuickProfile.class)
+class AlertsTest extends ApiTest {
+    private static final Duration PATIENT = Duration.ofSeconds(60);
+
+    private final TestingReceiver receiver = new TestingReceiver(TestingReceiver.ALLOWED);
+    private final Instant start =
+            Instant.now().truncatedTo(java.time.temporal.ChronoUnit.MILLIS).plus(Duration.ofDays(1));
+    private Tenant tenant;
+    private ApiClient api;
+
+    AlertsTest() throws IOException {}
+
+    @BeforeEach
+    void prepare() {
+        tenant = Tenant.signedUp(base, "alerted");
+        api = tenant.api();
+    }
+
+    @AfterEach
+    void stop() {
+        receiver.close();
+    }
+
+    @Test
+    void oneNoticeOnFiringAndOneOnRecovery() throws SQLException {
+        ApiClient.Answer hook = webhook(tenant, receiver.url());
+        String mail = channel("mail", tenant.email()).text("id");
+        lagRule("1m", hook.text("id"), mail);
+        lag(0, 50);
+        lag(30, 0);
+        lag(60, 50);
+        lag(119, 50);
+        assertThat(alerts().findValuesAsText("state")).containsExactly("pending");
+
+        // Several control planes check the account at once.
+        IntStream.range(0, 4)
+                .mapToObj(_ -> CompletableFuture.runAsync(() -> lag(120, 50), Thread::startVirtualThread))
+                .toList()
+                .forEach(CompletableFuture::join);
+        sampled(180, SampleOf.unlisted(0));
+        lag(100, 0);
+        assertThat(alerts().findValuesAsText("state")).containsExactly("firing");
+        lag(240, 0);
+        lag(300, 0);
+
+        assertThat(finished(hook.text("id"), 2).findValuesAsText("event"))
+                .containsExactlyInAnyOrder("alert.resolved", "alert.firing");
+        finished(mail, 2);
+        assertThat(mailsTo(tenant.email()).stream()
+                        .map(Mail::getSubject)
+                        .filter(subject -> subject.contains("consumer C of S"))
+                        .map(subject -> subject.split(":", -1)[0]))
+                .containsExactly("Firing", "Recovered");
+        assertThat(receiver.requests()).hasSize(2).allSatisfy(request -> assertSigned(request, hook.text("secret")));
+        assertThat(api.get(channels(tenant) + "/" + hook.text("id"))
+                        .body()
+                        .path("secret")
+                        .isNull())
+                .isTrue();
+        byte[] key = key(hook.text("secret"));
+        assertThat(PostgresResource.dump())
+                .doesNotContain(
+                        Base64.getEncoder().encodeToString(key), HexFormat.of().formatHex(key));
+    }
+
+    @Test
+    void aFailedNoticeIsRepeatedUnderItsIdBeforeTheRecovery() throws SQLException {
+        String hook = webhook(tenant, receiver.url()).text("id");
+        lagRule("0s", hook);
+        receiver.answerWith(503);
+        lag(0, 50);
+        Await.until(PATIENT, () -> deliveries(hook).at("/0/status").isInt() ? true : null);
+        lag(60, 0);
+        receiver.answerWith(200);
+        PostgresResource.force(
+                "update alert_delivery set due_at = now() where state = 'PENDING' and channel_id = '" + hook + "'");
+
+        finished(hook, 2);
+        List<TestingReceiver.Request> got = receiver.requests();
+        assertThat(got.getLast().body()).contains("alert.resolved");
+        assertThat(got.subList(0, got.size() - 1))
+                .hasSizeGreaterThan(1)
+                .extracting(request -> request.headers().getFirst("webhook-id"))
+                .containsOnly(got.getFirst().headers().getFirst("webhook-id"));
+    }
+
+    @Test
+    void aSilentReceiverHoldsUpNoOtherTenant() throws IOException {
+        Tenant slow = Tenant.signedUp(base, "slow");
+        String quick = webhook(tenant, receiver.url()).text("id");
+        try (TestingReceiver silent = new TestingReceiver(TestingReceiver.ALLOWED)) {
+            silent.neverAnswer();
+            String stuck = channels(slow) + "/" + webhook(slow, silent.url()).text("id");
+            IntStream.range(0, 12).forEach(_ -> slow.api().post(stuck + "/actions/test", null));
+            Await.until(PATIENT, () -> silent.requests().isEmpty() ? null : true);
+            api.post(channels(tenant) + "/" + quick + "/actions/test", null);
+            assertThat(finished(quick, 1).findValuesAsText("state")).containsExactly("delivered");
+            assertThat(slow.api().get(stuck + "/deliveries").body().findValuesAsText("state"))
+                    .contains("pending");
+            slow.api().delete(stuck);
+        }
+    }
+
+    @Test
+    void anAddressIsCheckedWhenItIsSavedAndWhenItIsUsed() throws IOException {
+        try (TestingReceiver inside = new TestingReceiver("127.0.0.1")) {
+            assertThat(webhook(tenant, inside.url()).text("invalid_parameters.0.field"))
+                    .isEqualTo("url");
+            bean(TestingResolver.class).set("moving.test", TestingReceiver.ALLOWED);
+            String id = webhook(tenant, "http://moving.test:" + inside.port() + "/secret")
+                    .text("id");
+            String hook = channels(tenant) + "/" + id;
+            assertThat(api.patch(hook, Map.of("url", inside.url())).status()).isEqualTo(422);
+            assertThat(tenant.join(base, "viewer", null).get(hook).text("url"))
+                    .isEqualTo("http://moving.test:" + inside.port());
+
+            bean(TestingResolver.class).set("moving.test", "127.0.0.1");
+            api.post(hook + "/actions/test", null);
+            assertThat(finished(id, 1).at("/0/error").asText()).contains("not public");
+            assertThat(inside.requests()).isEmpty();
+        }
+    }
+
+    @Test
+    void aStrangerGetsOnlyACodeUntilItIsEntered() {
+        String address = UUID.randomUUID() + "@outside.test";
+        String id = channel("pager", address).text("id");
+        String path = channels(tenant) + "/" + id;
+        lagRule("0s", id);
+        lag(0, 50);
+        lag(60, 0);
+        assertThat(finished(id, 1).findValuesAsText("state")).containsExactly("dropped");
+        assertThat(api.post(path + "/actions/test", null).status()).isEqualTo(409);
+        assertThat(api.post(path + "/actions/confirm", Map.of("code", "0000-0000-0000"))
+                        .status())
+                .isEqualTo(422);
+
+        Matcher code = Pattern.compile("\n(\\w{4}-\\w{4}-\\w{4})\n")
+                .matcher(Await.until(
+                        PATIENT,
+                        () -> mailsTo(address).isEmpty()
+                                ? null
+                                : mailsTo(address).getFirst().getText()));
+        assertThat(code.find()).isTrue();
+        assertThat(api.post(
+                                path + "/actions/confirm",
+                                Map.of("code", " " + code.group(1).toLowerCase(Locale.ROOT)))
+                        .text("confirmed"))
+                .isEqualTo("true");
+        assertThat(api.patch(path, Map.of("email", "other-" + address)).text("confirmed"))
+                .isEqualTo("false");
+        assertThat(IntStream.range(0, 9)
+                        .mapToObj(
+                                _ -> api.post(path + "/actions/send-code", null).status())
+                        .toList())
+                .containsExactly(200, 200, 200, 200, 200, 200, 200, 200, 429);
+    }
+
+    @Test
+    void overTheQuotaAFiringIsDroppedButASentOneStillCloses() throws SQLException {
+        String hook = webhook(tenant, receiver.url()).text("id");
+        String rule = lagRule("0s", hook);
+        lag(0, 50);
+        PostgresResource.force(
+                "update alert_quota set used = 5000, day = day + 1 where org_id = '" + tenant.org() + "'");
+        lag(60, 0);
+        lag(120, 50);
+        assertThat(api.delete(channels(tenant) + "/" + hook).code()).isEqualTo("has_dependents");
+        api.delete(tenant.accountPath() + "/alert-rules/" + rule);
+        assertThat(finished(hook, 3).findValuesAsText("state"))
+                .containsExactlyInAnyOrder("dropped", "delivered", "delivered");
+        assertThat(alerts().findValuesAsText("resolution")).containsExactlyInAnyOrder("rule_changed", "recovered");
+    }
+
+    @Test
+    void aFindingFiresARuleAndItsDismissalClosesTheAlert() {
+        api.post(tenant.accountPath() + "/alert-rules", Map.of("name", "limits", "findings", List.of("no_byte_limit")));
+        Sample unlimited =
+                SampleOf.account(0, stream("config:{max_bytes:-1}", "", consumer("config:{max_deliver:-1}", "")));
+        sampled(0, unlimited);
+        assertThat(alerts().findValuesAsText("kind")).containsExactly("no_byte_limit");
+        String findings = tenant.accountPath() + "/findings";
+        api.post(findings + "/" + api.get(findings).text("data.0.id") + "/actions/dismiss", Map.of());
+        sampled(60, unlimited);
+        assertThat(alerts().findValuesAsText("resolution")).containsExactly("dismissed");
+    }
+
+    @Test
+    void refusesRulesThatCouldNotFireAndChannelsBeyondTheBound() {
+        Map.of(
+                        "threshold:5", "metric",
+                        "metric:'connections'", "threshold",
+                        "metric:'connections',threshold:1.5", "threshold",
+                        "metric:'connections',threshold_percent:100", "threshold_percent",
+                        "metric:'consumer_lag',threshold_percent:80", "threshold_percent",
+                        "metric:'connections',threshold:5,stream:'S'", "stream",
+                        "duration:'169h'", "duration")
+                .forEach((fields, field) -> assertThat(
+                                api.post(tenant.accountPath() + "/alert-rules", SampleOf.json("name:'r'," + fields))
+                                        .text("invalid_parameters.0.field"))
+                        .as(fields)
+                        .isEqualTo(field));
+        IntStream.range(0, 20)
+                .forEach(n ->
+                        assertThat(channel("c" + n, tenant.email()).status()).isEqualTo(201));
+        assertThat(channel("more", tenant.email()).code()).isEqualTo("state_conflict");
+    }
+
+    private static void assertSigned(TestingReceiver.Request request, String secret) {
+        Instant time = Instant.ofEpochSecond(Long.parseLong(request.headers().getFirst("webhook-timestamp")));
+        assertThat(WebhookSignature.headers(
+                        key(secret), request.headers().getFirst("webhook-id"), time, request.body()))
+                .containsEntry("webhook-signature", request.headers().getFirst("webhook-signature"));
+    }
+
+    private static byte[] key(String secret) {
+        return Base64.getDecoder().decode(secret.substring("whsec_".length()));
+    }
+
+    private static List<Mail> mailsTo(String address) {
+        return bean(MockMailbox.class).getMailsSentTo(address);
+    }
+
+    private static String channels(Tenant owner) {
+        return "/v1/orgs/" + owner.org() + "/notification-channels";
+    }
+
+    private static ApiClient.Answer webhook(Tenant owner, String url) {
+        return owner.api()
+                .post(
+                        channels(owner),
+                        Map.of("name", "hook", "type", "webhook", "url", url),
+                        "Idempotency-Key",
+                        UUID.randomUUID().toString());
+    }
+
+    private ApiClient.Answer channel(String name, String address) {
+        return api.post(channels(tenant), Map.of("name", name, "type", "email", "email", address));
+    }
+
+    private String lagRule(String duration, String... channels) {
+        return api.post(
+                        tenant.accountPath() + "/alert-rules",
+                        Map.of(
+                                "name",
+                                "lag",
+                                "metric",
+                                "consumer_lag",
+                                "threshold",
+                                10,
+                                "duration",
+                                duration,
+                                "channel_ids",
+                                List.of(channels)))
+                .text("id");
+    }
+
+    private void lag(long seconds, long messages) {
+        sampled(seconds, SampleOf.account(0, stream("", "", consumer("num_pending:" + messages, ""))));
+    }
+
+    private void sampled(long seconds, Sample of) {
+        Sample sample = new Sample(
+                tenant.account(),
+                start.plusSeconds(seconds),
+                of.streams(),
+                of.streamsComplete(),
+                of.streamTotal(),
+                of.usage(),
+                of.traffic());
+        CDI.current().getBeanManager().getEvent().fire(new Sampled(tenant.org(), sample));
+    }
+
+    private JsonNode alerts() {
+        return api.get(tenant.accountPath() + "/alerts").body().path("data");
+    }
+
+    private JsonNode deliveries(String channel) {
+        return api.get(channels(tenant) + "/" + channel + "/deliveries").body().path("data");
+    }
+
+    private JsonNode finished(String channel, int count) {
+        JsonNode rows = Await.until(PATIENT, () -> {
+            JsonNode now = deliveries(channel);
+            return now.findValuesAsText("state").contains("pending") ? null : now;
+        });
+        assertThat(rows).hasSize(count);
+        return rows;
+    }
+}
