@@ -368,6 +368,342 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/accounts/{account}/advisor": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Count the findings and read the advisor's settings */
+        get: operations["getAdvisor"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/advisor/actions/check": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Check the account now
+         * @description The advisor also checks after each sample of the account.
+         */
+        post: operations["checkAdvisor"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/advisor/settings": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        /** Change the advisor's windows and thresholds */
+        patch: operations["updateAdvisorSettings"];
+        trace?: never;
+    };
+    "/v1/accounts/{account}/findings": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * List findings, worst first
+         * @description Findings on consumers need consumers:read too, and those on credentials and edge sites need credentials:read.
+         */
+        get: operations["listFindings"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/findings/{finding}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read a finding */
+        get: operations["getFinding"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/findings/{finding}/actions/fix": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Apply a fix
+         * @description Needs the fix's own permission too. The account is checked first: a finding that has ended gives 409, and one whose target or fix has changed gives 412. A repeat after a success gives 404.
+         */
+        post: operations["fixFinding"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/findings/{finding}/actions/dismiss": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Dismiss a finding until it ends or gets worse
+         * @description Needs streams:write, consumers:write or credentials:write too, by its target.
+         */
+        post: operations["dismissFinding"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/findings/{finding}/actions/restore-finding": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Take a dismissal back
+         * @description Needs the same permissions as dismissing.
+         */
+        post: operations["restoreFinding"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/notification-channels": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List notification channels */
+        get: operations["listNotificationChannels"];
+        put?: never;
+        /**
+         * Create a notification channel
+         * @description A webhook needs an Idempotency-Key, and only the first answer has its secret. An e-mail address that belongs to no member gets a code to confirm it.
+         */
+        post: operations["createNotificationChannel"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/notification-channels/{channel}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read a notification channel */
+        get: operations["getNotificationChannel"];
+        put?: never;
+        post?: never;
+        /** Delete a channel that no rule uses */
+        delete: operations["deleteNotificationChannel"];
+        options?: never;
+        head?: never;
+        /** Change a notification channel */
+        patch: operations["updateNotificationChannel"];
+        trace?: never;
+    };
+    "/v1/orgs/{org}/notification-channels/{channel}/actions/rotate": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Replace a webhook's secret
+         * @description The old secret signs nothing from now on.
+         */
+        post: operations["rotateNotificationChannel"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/notification-channels/{channel}/actions/send-code": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Mail a new confirmation code */
+        post: operations["sendNotificationChannelCode"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/notification-channels/{channel}/actions/confirm": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /** Confirm an e-mail address with its code */
+        post: operations["confirmNotificationChannel"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/notification-channels/{channel}/actions/test": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Send a test notice
+         * @description It is tried once. The channel's deliveries show the result.
+         */
+        post: operations["testNotificationChannel"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/orgs/{org}/notification-channels/{channel}/deliveries": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List a channel's deliveries, newest first */
+        get: operations["listAlertDeliveries"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/alert-rules": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List alert rules */
+        get: operations["listAlertRules"];
+        put?: never;
+        /** Create an alert rule */
+        post: operations["createAlertRule"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/accounts/{account}/alert-rules/{rule}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** Read an alert rule */
+        get: operations["getAlertRule"];
+        put?: never;
+        post?: never;
+        /** Delete an alert rule and close its alerts */
+        delete: operations["deleteAlertRule"];
+        options?: never;
+        head?: never;
+        /** Change an alert rule */
+        patch: operations["updateAlertRule"];
+        trace?: never;
+    };
+    "/v1/accounts/{account}/alerts": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** List alerts, newest first */
+        get: operations["listAlerts"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/plans": {
         parameters: {
             query?: never;
@@ -4278,6 +4614,349 @@ export interface components {
             client_urls: string[];
             websocket_urls: string[];
             leaf_urls: string[];
+        };
+        /** @enum {string} */
+        FindingKind: "ack_wait_too_short" | "redelivery_storm" | "no_max_deliver" | "no_dead_letters" | "abandoned_consumer" | "dropping_unread" | "refused_publishes" | "no_byte_limit" | "memory_in_production" | "one_replica_in_production" | "no_replica_to_spare" | "edge_site_flapping" | "credential_unused" | "credential_expiring";
+        /** @description What a finding or an alert is about. */
+        FindingTarget: {
+            /** @enum {string} */
+            type: "account" | "stream" | "kv_bucket" | "object_bucket" | "consumer" | "edge_site" | "credential";
+            name: string;
+            /** @description Of a stream, a bucket or a consumer. */
+            stream: string | null;
+            /** @description Of an edge site or a credential's issuance. */
+            id: string | null;
+        };
+        FindingEvidence: {
+            label: string;
+            value: number;
+            /** @enum {string} */
+            unit: "count" | "bytes" | "seconds";
+            /** @description The value for people. */
+            text: string;
+        };
+        FindingFix: {
+            id: string;
+            label: string;
+            /** @description What it changes and removes. */
+            effect: string;
+            changes: {
+                field: string;
+                from: string;
+                to: string;
+            }[];
+            permission: components["schemas"]["Permission"];
+            /** @description Set for a fix that deletes or revokes: the name that the request must repeat. */
+            confirm: string | null;
+        };
+        FindingDismissal: {
+            /** Format: date-time */
+            at: string;
+            by: string;
+            reason: string;
+        };
+        AdvisorFinding: {
+            /** @description The same for a kind and target each time. */
+            id: string;
+            kind: components["schemas"]["FindingKind"];
+            /** @enum {string} */
+            severity: "critical" | "warning" | "info";
+            target: components["schemas"]["FindingTarget"];
+            title: string;
+            summary: string;
+            evidence: components["schemas"]["FindingEvidence"][];
+            advice: string;
+            /** @description The recommended one first. Empty when no change that the service can make would help. */
+            fixes: components["schemas"]["FindingFix"][];
+            /** Format: date-time */
+            since: string;
+            /** @description False when the last check lacked the data to decide. */
+            confirmed: boolean;
+            dismissal: components["schemas"]["FindingDismissal"] | null;
+            etag: components["schemas"]["ETag"];
+        };
+        AdvisorFindingPage: {
+            data: components["schemas"]["AdvisorFinding"][];
+            page: components["schemas"]["Page"];
+        };
+        AdvisorStatus: {
+            /**
+             * Format: date-time
+             * @description Null before the first check.
+             */
+            checked_at: string | null;
+            /** @description Whether the last check saw everything. */
+            complete: boolean;
+            /** Format: int64 */
+            critical: number;
+            /** Format: int64 */
+            warning: number;
+            /** Format: int64 */
+            info: number;
+            /** Format: int64 */
+            dismissed: number;
+            /**
+             * Format: int64
+             * @description Findings beyond the 1,000 worst.
+             */
+            omitted: number;
+            settings: components["schemas"]["AdvisorSettings"];
+        };
+        AdvisorSettings: {
+            /** @description How long an event such as a dropped message counts. From 1s to 24h; the default is 15m. */
+            window: string;
+            /**
+             * Format: int64
+             * @description Redeliveries within the window that make a storm. The default is 100.
+             */
+            storm_redeliveries: number;
+            /**
+             * Format: int64
+             * @description Reconnects within the window that make an edge site flap. At most 100; the default is 3.
+             */
+            flapping_reconnects: number;
+            /** @description How long a consumer may hold an interest stream's messages unread. The default is 24h. */
+            abandoned_after: string;
+            /** @description How long a credential may go without a connection. The default is 720h. */
+            unused_after: string;
+            /** @description How early a credential's expiry is reported. The default is 336h. */
+            expiring_within: string;
+        };
+        AdvisorSettingsPatch: {
+            /** @description How long an event such as a dropped message counts. From 1s to 24h; the default is 15m. */
+            window?: string | null;
+            /**
+             * Format: int64
+             * @description Redeliveries within the window that make a storm. The default is 100.
+             */
+            storm_redeliveries?: number | null;
+            /**
+             * Format: int64
+             * @description Reconnects within the window that make an edge site flap. At most 100; the default is 3.
+             */
+            flapping_reconnects?: number | null;
+            /** @description How long a consumer may hold an interest stream's messages unread. The default is 24h. */
+            abandoned_after?: string | null;
+            /** @description How long a credential may go without a connection. The default is 720h. */
+            unused_after?: string | null;
+            /** @description How early a credential's expiry is reported. The default is 336h. */
+            expiring_within?: string | null;
+        };
+        FixRequest: {
+            /** @description The id of one of the finding's fixes; without it, the first. */
+            fix?: string;
+            /** @description The fix's `confirm`, where it has one. */
+            confirm?: string;
+        };
+        FixResult: {
+            /** @description False for a dry run. */
+            applied: boolean;
+            fix: components["schemas"]["FindingFix"];
+            /** @description In a dry run: the stored messages that the fix would remove. Null where it cannot remove any. */
+            removes: {
+                messages: string;
+                /** Format: int64 */
+                bytes: number;
+                exact: boolean;
+            } | null;
+            /** @description The new credentials file, shown once. */
+            creds: string | null;
+        };
+        DismissRequest: {
+            reason?: string;
+        };
+        NotificationChannel: {
+            id: string;
+            organization_id: string;
+            name: components["schemas"]["Slug"];
+            /** @enum {string} */
+            type: "email" | "webhook";
+            email: string | null;
+            /** @description Without its path for a caller who lacks accounts:write in the organisation. */
+            url: string | null;
+            enabled: boolean;
+            /** @description False while an e-mail address is neither a member's nor confirmed. */
+            confirmed: boolean;
+            /** @description A webhook's signing secret, only in the answer that made it. */
+            secret: string | null;
+            /** Format: date-time */
+            created_at: string;
+            /** Format: date-time */
+            updated_at: string;
+            etag: components["schemas"]["ETag"];
+        };
+        NotificationChannelCreate: {
+            name: components["schemas"]["Slug"];
+            /** @enum {string} */
+            type: "email" | "webhook";
+            /** @description For the type email. */
+            email?: string;
+            /** @description For the type webhook: https, on a public address. */
+            url?: string;
+            enabled?: boolean;
+        };
+        NotificationChannelPatch: {
+            name?: components["schemas"]["Slug"];
+            /** @description For the type email. */
+            email?: string;
+            /** @description For the type webhook: https, on a public address. */
+            url?: string;
+            enabled?: boolean | null;
+        };
+        NotificationChannelPage: {
+            data: components["schemas"]["NotificationChannel"][];
+            page: components["schemas"]["Page"];
+        };
+        ChannelConfirmation: {
+            code: string;
+        };
+        AlertDelivery: {
+            /** @description A webhook's `webhook-id`. */
+            id: string;
+            /** @enum {string} */
+            event: "alert.firing" | "alert.resolved" | "test";
+            subject: string;
+            alert_id: string | null;
+            /** @enum {string} */
+            state: "pending" | "delivered" | "failed" | "dropped";
+            /** Format: int64 */
+            attempts: number;
+            /**
+             * Format: int64
+             * @description The HTTP status of the last attempt.
+             */
+            status: number | null;
+            error: string | null;
+            /** Format: date-time */
+            created_at: string;
+            /** Format: date-time */
+            next_attempt_at: string | null;
+            /** Format: date-time */
+            finished_at: string | null;
+        };
+        AlertDeliveryPage: {
+            data: components["schemas"]["AlertDelivery"][];
+            page: components["schemas"]["Page"];
+        };
+        /** @enum {string} */
+        AlertMetric: "storage_bytes" | "memory_bytes" | "connections" | "stream_bytes" | "stream_messages" | "consumer_lag" | "consumer_lag_seconds" | "consumer_ack_pending" | "consumer_redelivered";
+        AlertRule: {
+            id: string;
+            account_id: string;
+            name: components["schemas"]["Slug"];
+            enabled: boolean;
+            /** @description For a rule without a metric. Empty means every kind. */
+            findings: components["schemas"]["FindingKind"][];
+            /** @description Null for a rule on findings. */
+            metric: components["schemas"]["AlertMetric"] | null;
+            /** @description Only this stream and its consumers. */
+            stream: string | null;
+            /** @description Only consumers of this name. Without it, a threshold covers durable consumers. */
+            consumer: string | null;
+            /** @enum {string} */
+            operator: "above" | "below";
+            /**
+             * Format: int64
+             * @description In the metric's unit.
+             */
+            threshold: number | null;
+            /**
+             * Format: int64
+             * @description A share of the metric's limit, in place of threshold.
+             */
+            threshold_percent: number | null;
+            /** @description How long the condition must hold before the rule fires. At most 168h. */
+            duration: string;
+            channel_ids: string[];
+            /** Format: date-time */
+            created_at: string;
+            /** Format: date-time */
+            updated_at: string;
+            etag: components["schemas"]["ETag"];
+        };
+        AlertRuleCreate: {
+            name: components["schemas"]["Slug"];
+            enabled?: boolean;
+            /** @description For a rule without a metric. Empty means every kind. */
+            findings?: components["schemas"]["FindingKind"][];
+            /** @description Null for a rule on findings. */
+            metric?: components["schemas"]["AlertMetric"] | null;
+            /** @description Only this stream and its consumers. */
+            stream?: string | null;
+            /** @description Only consumers of this name. Without it, a threshold covers durable consumers. */
+            consumer?: string | null;
+            /** @enum {string} */
+            operator?: "above" | "below";
+            /**
+             * Format: int64
+             * @description In the metric's unit.
+             */
+            threshold?: number | null;
+            /**
+             * Format: int64
+             * @description A share of the metric's limit, in place of threshold.
+             */
+            threshold_percent?: number | null;
+            /** @description How long the condition must hold before the rule fires. At most 168h. */
+            duration?: string;
+            channel_ids?: string[];
+        };
+        AlertRulePatch: {
+            name?: components["schemas"]["Slug"];
+            enabled?: boolean | null;
+            /** @description For a rule without a metric. Empty means every kind. */
+            findings?: components["schemas"]["FindingKind"][] | null;
+            /** @description Null for a rule on findings. */
+            metric?: components["schemas"]["AlertMetric"] | null;
+            /** @description Only this stream and its consumers. */
+            stream?: string | null;
+            /** @description Only consumers of this name. Without it, a threshold covers durable consumers. */
+            consumer?: string | null;
+            /** @enum {string|null} */
+            operator?: "above" | "below" | null;
+            /**
+             * Format: int64
+             * @description In the metric's unit.
+             */
+            threshold?: number | null;
+            /**
+             * Format: int64
+             * @description A share of the metric's limit, in place of threshold.
+             */
+            threshold_percent?: number | null;
+            /** @description How long the condition must hold before the rule fires. At most 168h. */
+            duration?: string | null;
+            channel_ids?: string[] | null;
+        };
+        AlertRulePage: {
+            data: components["schemas"]["AlertRule"][];
+            page: components["schemas"]["Page"];
+        };
+        Alert: {
+            id: string;
+            account_id: string;
+            rule_id: string;
+            rule_name: string;
+            /** @description A kind of finding or a metric. */
+            kind: string;
+            target: components["schemas"]["FindingTarget"];
+            /** @enum {string} */
+            state: "pending" | "firing" | "resolved";
+            title: string;
+            /** @description The figures at the time it fired. */
+            detail: string;
+            /** Format: date-time */
+            since: string;
+            /** Format: date-time */
+            fired_at: string | null;
+            /** Format: date-time */
+            resolved_at: string | null;
+            /** @enum {string|null} */
+            resolution: "recovered" | "dismissed" | "deleted" | "rule_changed" | null;
+        };
+        AlertPage: {
+            data: components["schemas"]["Alert"][];
+            page: components["schemas"]["Page"];
         };
         /**
          * @description ISO 4217 code. Amounts are integers in its minor unit: 2900 USD is $29.00, 2900 JPY is ¥2,900.
@@ -8671,6 +9350,9 @@ export interface components {
         IncludeStatus: boolean;
         Subject: string;
         StreamShare: string;
+        Finding: string;
+        Channel: string;
+        Rule: string;
         Connection: string;
         EdgeSite: string;
         /** @description How far back from `to`: at most `30d`; `1h` without it and without `from`. */
@@ -9547,6 +10229,722 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["OperationPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getAdvisor: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AdvisorStatus"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    checkAdvisor: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AdvisorStatus"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    updateAdvisorSettings: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/merge-patch+json": components["schemas"]["AdvisorSettingsPatch"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AdvisorSettings"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listFindings: {
+        parameters: {
+            query?: {
+                "filter[state]"?: "open" | "dismissed";
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AdvisorFindingPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getFinding: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                finding: components["parameters"]["Finding"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AdvisorFinding"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    fixFinding: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header: {
+                /** @description Missing: 428 precondition_required; stale: 412 version_mismatch. */
+                "If-Match": components["parameters"]["IfMatchRequired"];
+                /** @description Required for the fix that issues a credential. */
+                "Idempotency-Key"?: string;
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                finding: components["parameters"]["Finding"];
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["FixRequest"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["FixResult"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    dismissFinding: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                finding: components["parameters"]["Finding"];
+            };
+            cookie?: never;
+        };
+        requestBody?: {
+            content: {
+                "application/json": components["schemas"]["DismissRequest"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AdvisorFinding"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    restoreFinding: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                finding: components["parameters"]["Finding"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AdvisorFinding"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listNotificationChannels: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["NotificationChannelPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createNotificationChannel: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["NotificationChannelCreate"];
+            };
+        };
+        responses: {
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["NotificationChannel"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getNotificationChannel: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                org: components["parameters"]["Org"];
+                channel: components["parameters"]["Channel"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["NotificationChannel"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteNotificationChannel: {
+        parameters: {
+            query?: never;
+            header?: {
+                "If-Match"?: components["parameters"]["IfMatch"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+                channel: components["parameters"]["Channel"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    updateNotificationChannel: {
+        parameters: {
+            query?: never;
+            header?: {
+                "If-Match"?: components["parameters"]["IfMatch"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+                channel: components["parameters"]["Channel"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/merge-patch+json": components["schemas"]["NotificationChannelPatch"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["NotificationChannel"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    rotateNotificationChannel: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description Required. Only the first answer has the secret. */
+                "Idempotency-Key"?: string;
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+                channel: components["parameters"]["Channel"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["NotificationChannel"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    sendNotificationChannelCode: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description A repeat with the same key sends no second mail. */
+                "Idempotency-Key"?: string;
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+                channel: components["parameters"]["Channel"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["NotificationChannel"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    confirmNotificationChannel: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+                channel: components["parameters"]["Channel"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["ChannelConfirmation"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["NotificationChannel"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    testNotificationChannel: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                org: components["parameters"]["Org"];
+                channel: components["parameters"]["Channel"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Accepted */
+            202: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AlertDelivery"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listAlertDeliveries: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                org: components["parameters"]["Org"];
+                channel: components["parameters"]["Channel"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AlertDeliveryPage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listAlertRules: {
+        parameters: {
+            query?: {
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AlertRulePage"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    createAlertRule: {
+        parameters: {
+            query?: never;
+            header?: {
+                /** @description A repeat with the same key and body gets the first answer again (48 h). */
+                "Idempotency-Key"?: components["parameters"]["IdemKey"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/json": components["schemas"]["AlertRuleCreate"];
+            };
+        };
+        responses: {
+            /** @description Created */
+            201: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    Location?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AlertRule"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    getAlertRule: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+                rule: components["parameters"]["Rule"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AlertRule"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    deleteAlertRule: {
+        parameters: {
+            query?: never;
+            header?: {
+                "If-Match"?: components["parameters"]["IfMatch"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                rule: components["parameters"]["Rule"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    updateAlertRule: {
+        parameters: {
+            query?: never;
+            header?: {
+                "If-Match"?: components["parameters"]["IfMatch"];
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                account: components["parameters"]["Account"];
+                rule: components["parameters"]["Rule"];
+            };
+            cookie?: never;
+        };
+        requestBody: {
+            content: {
+                "application/merge-patch+json": components["schemas"]["AlertRulePatch"];
+            };
+        };
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    ETag?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AlertRule"];
+                };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    listAlerts: {
+        parameters: {
+            query?: {
+                "filter[state]"?: "open" | "pending" | "firing" | "resolved";
+                "page[size]"?: components["parameters"]["PageSize"];
+                "page[after]"?: components["parameters"]["PageAfter"];
+            };
+            header?: never;
+            path: {
+                account: components["parameters"]["Account"];
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description OK */
+            200: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["AlertPage"];
                 };
             };
             default: components["responses"]["Problem"];

@@ -2,6 +2,7 @@ import { plainAmount } from '../lib/money';
 import { shell } from '../lib/shell';
 import { body, type References } from './attributes';
 import { ACCOUNT, API_TOKEN, CREDENTIAL, EXPORT, IMPORT, PROJECT, ROLE_ASSIGNMENT, SERVICE_ACCOUNT, SHARE, SIGNING_KEY_GROUP, USER, USER_REVOCATION } from './access';
+import { ALERT_RULE, NOTIFICATION_CHANNEL } from './alerts';
 import { BILLING_PROFILE, BUDGET, SUBSCRIPTION } from './billing';
 import { EDGE_SITE } from './edge';
 import { block, Expression, quoted } from './hcl';
@@ -89,6 +90,8 @@ const KINDS = {
     importId: id,
     shape: (object) => ({ ...object, principal_id: (object.principal as Raw | undefined)?.id }),
   },
+  notification_channel: { attributes: NOTIFICATION_CHANNEL, label: name, importId: (object) => path(object.organization_id, object.id) },
+  alert_rule: { attributes: ALERT_RULE, label: name, importId: (object) => path(object.account_id, object.id) },
   subscription: {
     attributes: SUBSCRIPTION,
     label: () => 'this',

@@ -1,0 +1,23 @@
+import { expect, it } from 'vitest';
+import { RULE } from '../../testing/advisor-routes';
+import type { Rule } from './api';
+import { readRule, toRuleForm } from './rule-form';
+
+it.each<Partial<Rule>>([
+  {},
+  { metric: 'stream_bytes', consumer: null, threshold: 1_073_741_825 },
+  { metric: 'stream_bytes', consumer: null, threshold: 500_000_000, operator: 'below' },
+  { metric: 'storage_bytes', stream: null, consumer: null, threshold: null, threshold_percent: 80 },
+  { metric: 'consumer_lag_seconds', threshold: 5_430 },
+  { metric: null, threshold: null, findings: ['redelivery_storm'], duration: '0s' },
+])('saving an untouched form changes nothing: %o', (fields) => {
+  const rule = { ...RULE, ...fields };
+  const { problems, body } = readRule(toRuleForm(rule));
+  expect(Object.values(problems).filter(Boolean)).toEqual([]);
+  expect(rule).toMatchObject(body);
+});
+
+it('reads units, and drops the stream of a metric of the account', () => {
+  const { body } = readRule({ ...toRuleForm(RULE), metric: 'storage_bytes', threshold: '1,5 GB', duration: '90 s' });
+  expect(body).toMatchObject({ threshold: 1_500_000_000, stream: null, consumer: null });
+});

@@ -1,0 +1,127 @@
+import type { AdvisorStatus, Finding } from '../src/advisor/api';
+import type { Alert, Channel, Delivery, Rule } from '../src/alerts/api';
+import { type Answer, type Call, page } from './call';
+import { IDS } from './ids';
+import type { TestingState } from './seed';
+
+const AT = '2026-11-30T09:00:00.000Z';
+const STAMPS = { created_at: AT, updated_at: AT, etag: '"v0"' };
+const TARGET = { type: 'consumer', name: 'billing-worker', stream: 'ORDERS', id: null } as const;
+
+export const CHANNEL: Channel = {
+  id: 'chan_01J9ZQ4T7YJ3M5X8R2B6C0D1EF',
+  organization_id: IDS.org,
+  name: 'pager',
+  type: 'webhook',
+  email: null,
+  url: 'https://example.com/alerts',
+  enabled: true,
+  confirmed: true,
+  secret: null,
+  ...STAMPS,
+};
+
+export const RULE: Rule = {
+  id: 'rule_01J9ZQ4T7YJ3M5X8R2B6C0D1EF',
+  account_id: IDS.account,
+  name: 'orders-lag',
+  enabled: true,
+  findings: [],
+  metric: 'consumer_lag',
+  stream: 'ORDERS',
+  consumer: 'billing-worker',
+  operator: 'above',
+  threshold: 1000,
+  threshold_percent: null,
+  duration: '5m',
+  channel_ids: [CHANNEL.id],
+  ...STAMPS,
+};
+
+const FINDING: Finding = {
+  id: 'fnd_0123456789abcdef01234567',
+  kind: 'ack_wait_too_short',
+  severity: 'warning',
+  target: TARGET,
+  title: 'ack_wait is shorter than the work takes',
+  summary: 'One ack in a hundred takes 41 s or longer, but a message comes again after 30 s.',
+  evidence: [{ label: 'p99 of ack latency', value: 41, unit: 'seconds', text: '41 s' }],
+  advice: 'For long jobs, workers can send in-progress acks instead.',
+  fixes: [
+    {
+      id: 'raise_ack_wait',
+      label: 'Raise ack_wait to 2 min',
+      effect: 'Workers get at least twice the p99.',
+      changes: [{ field: 'ack_wait', from: '30s', to: '2m' }],
+      permission: 'consumers:write',
+      confirm: null,
+    },
+  ],
+  since: AT,
+  confirmed: true,
+  dismissal: null,
+  etag: '"h1"',
+};
+
+const ALERT: Alert = {
+  id: 'alrt_01J9ZQ4T7YJ3M5X8R2B6C0D1EF',
+  account_id: IDS.account,
+  rule_id: RULE.id,
+  rule_name: RULE.name,
+  kind: 'consumer_lag',
+  target: TARGET,
+  state: 'firing',
+  title: 'The number of waiting messages is above 1,000',
+  detail: 'It is 48,210.',
+  since: AT,
+  fired_at: AT,
+  resolved_at: null,
+  resolution: null,
+};
+
+const DELIVERY: Delivery = {
+  id: 'msg_01J9ZQ4T7YJ3M5X8R2B6C0D1EF',
+  event: 'alert.firing',
+  subject: `Firing: ${ALERT.title}`,
+  alert_id: ALERT.id,
+  state: 'delivered',
+  attempts: 1,
+  status: 204,
+  error: null,
+  created_at: AT,
+  next_attempt_at: null,
+  finished_at: AT,
+};
+
+const SETTINGS = {
+  window: '15m',
+  storm_redeliveries: 100,
+  flapping_reconnects: 3,
+  abandoned_after: '24h',
+  unused_after: '720h',
+  expiring_within: '336h',
+};
+
+/** Read-only answers: one finding and one alert where the account has the stream ORDERS. */
+export function advisorAnswer(state: TestingState, call: Call): Answer | null {
+  if (call.method !== 'GET') return null;
+  const [, , , part, channel] = call.parts;
+  const busy = state.streams.has('ORDERS');
+  const rows = (row: unknown) => page(busy && (call.query.get('filter[state]') ?? 'open') === 'open' ? [row] : []);
+  switch (part) {
+    case 'advisor': {
+      const counts = { critical: 0, warning: busy ? 1 : 0, info: 0, dismissed: 0, omitted: 0 };
+      return [200, { checked_at: AT, complete: true, ...counts, settings: SETTINGS } satisfies AdvisorStatus];
+    }
+    case 'findings':
+      return rows(FINDING);
+    case 'alerts':
+      return rows(ALERT);
+    case 'alert-rules':
+      return rows(RULE);
+    case 'notification-channels':
+      return rows(channel ? DELIVERY : CHANNEL);
+    default:
+      return null;
+  }
+}
