@@ -8,6 +8,7 @@ import { credentials } from './routes/credentials';
 import { messageRoutes, streamDetail } from './routes/messages';
 import { linkRoutes } from './routes/links';
 import { historyRoutes } from './routes/history';
+import { advisorRoutes } from './routes/advisor';
 import { account, stream, streams } from './routes/parents';
 import { streamCreate, streamEdit } from './routes/stream-forms';
 import { streamList } from './routes/stream-list';
@@ -186,6 +187,7 @@ const routeTree = root.addChildren([
     ]),
     ...bucketRoutes,
     deadLetters,
+    ...advisorRoutes,
     ...historyRoutes,
     ...messageRoutes,
     ...linkRoutes,

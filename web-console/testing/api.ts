@@ -12,6 +12,7 @@ import { passwordReset, signUp } from './signup-routes';
 import { linkAnswer } from './link-routes';
 import { connectInfo, regionList } from './region-routes';
 import { historyAnswer } from './history-routes';
+import { advisorAnswer } from './advisor-routes';
 import { StaffRoutes } from './staff-routes';
 import { StreamRoutes } from './stream-routes';
 import type { Account } from '../src/api/types';
@@ -108,8 +109,8 @@ export class TestingApi {
     if (call.method !== 'GET' && call.headers.get('x-csrf-token') !== CSRF) {
       throw new Refusal(403, 'csrf_failed', 'X-CSRF-Token is missing or not that of the session.');
     }
-    const link = linkAnswer(this.state, call);
-    if (link) return link;
+    const feature = linkAnswer(this.state, call) ?? advisorAnswer(this.state, call);
+    if (feature) return feature;
     switch (kind) {
       case 'me':
         if (call.parts[2] === 'tokens') return this.people.myTokens(call);

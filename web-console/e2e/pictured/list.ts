@@ -6,8 +6,9 @@ import { ENTRY } from './entry';
 import { LINKS } from './links';
 import { MESSAGES } from './messages';
 import { HISTORY } from './history';
+import { ADVISOR } from './advisor';
 import { OPERATE } from './operate';
 import type { Shot } from './shot';
 
 /** Every page of the console, in each state worth looking at. */
-export const SHOTS: readonly Shot[] = [...ENTRY, ...OPERATE, ...DATA, ...COPIES, ...ACCESS, ...HISTORY, ...MESSAGES, ...LINKS, ...BILLING];
+export const SHOTS: readonly Shot[] = [...ENTRY, ...OPERATE, ...DATA, ...COPIES, ...ACCESS, ...ADVISOR, ...HISTORY, ...MESSAGES, ...LINKS, ...BILLING];

@@ -1,7 +1,9 @@
 import {
   IconArrowsSplit2,
+  IconBell,
   IconBox,
   IconBuildingFactory2,
+  IconBulb,
   IconChartLine,
   IconHistory,
   IconId,
@@ -36,6 +38,8 @@ export const ACCOUNT_PAGES = [
   { group: 'Access', to: '/accounts/$account/members', text: 'Members', icon: IconUsers },
   { group: 'Access', to: '/accounts/$account/service-accounts', text: 'Service accounts', icon: IconRobot },
   { group: 'Operate', to: '/accounts/$account/metrics', text: 'Metrics', icon: IconChartLine },
+  { group: 'Operate', to: '/accounts/$account/advisor', text: 'Advisor', icon: IconBulb },
+  { group: 'Operate', to: '/accounts/$account/alerts', text: 'Alerts', icon: IconBell },
   { group: 'Operate', to: '/accounts/$account/cluster', text: 'Cluster', icon: IconServer2 },
   { group: 'Operate', to: '/accounts/$account/audit', text: 'Audit log', icon: IconHistory },
   { group: 'Operate', to: '/accounts/$account/settings', text: 'Settings', icon: IconSettings },
