@@ -95,6 +95,20 @@ class SourceProtocolTest {
     }
 
     @Test
+    void takesAConsumerOfItsOwnFromAServerThatIgnoresSourcing() {
+        Message first = api.take();
+        String name = TestingNode.json(first).at("/config/name").asText();
+        answer(first, "{'name':'" + name + "','config':{'deliver_subject':'old'},'delivered':{'stream_seq':5}}");
+
+        assertThat(api.messages).hasSize(2);
+        assertThat(api.messages.getLast().subject()).isEqualTo("far.API.CONSUMER.DELETE.O." + name);
+        assertThat(api.messages.getFirst().payload()).doesNotContain("sourcing").contains(name + "_");
+        accept(api.messages.getFirst());
+        deliver(1, 1);
+        assertThat(Stored.payloads(node.stream("T"))).containsExactly("1");
+    }
+
+    @Test
     void asksAgainFromItsPositionWhenADeliveryOrTheLastOneIsLost() {
         accept(api.take());
         deliver(1, 1);

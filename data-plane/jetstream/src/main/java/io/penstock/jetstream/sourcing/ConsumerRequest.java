@@ -171,6 +171,14 @@ final class ConsumerRequest {
                 : List.of(config.filterSubject());
     }
 
+    /**
+     * Whether the origin has ignored {@code sourcing}, as nats-server 2.10 and 2.11 do. It takes a second request of this name for an
+     * update, and answers with a consumer that has delivered messages already.
+     */
+    boolean ignoredSourcing(Created consumer) {
+        return config.consumer() == null && !consumer.acknowledged && consumer.name.equals(name);
+    }
+
     /** The subject that deletes the durable consumer; null for one that the configuration names, which is its owner's. */
     String deleteSubject() {
         return config.consumer() == null ? subject("DELETE", "." + name) : null;

@@ -163,6 +163,12 @@ final class Handshake {
     }
 
     private void created(ConsumerRequest.Created consumer) {
+        if (level >= ConsumerRequest.SOURCING_LEVEL && requests.ignoredSourcing(consumer)) {
+            level = ConsumerRequest.SOURCING_LEVEL - 1;
+            ask();
+            stream.account().send(requests.deleteSubject(), "$JSC.R." + token(stream), Headers.NONE, Headers.NONE);
+            return;
+        }
         SourcePosition last = last();
         boolean other = !last.identity().isEmpty() && !last.identity().equals(consumer.identity());
         // An origin starts such a consumer at its own end at the latest. It has lost what was copied from it.
