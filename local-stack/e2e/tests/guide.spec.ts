@@ -1,5 +1,5 @@
 import { execFile, spawn } from 'node:child_process';
-import { existsSync, mkdtempSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
@@ -44,9 +44,9 @@ async function run(example: string): Promise<void> {
 
 /** A real nats-server with the stream that the guide moves in. */
 async function oldServer(): Promise<string> {
-  const server = spawn('nats-server', ['-a', '127.0.0.1', '-p', '-1', '-js', '-sd', work, '--ports_file_dir', work], {
-    stdio: 'ignore',
-  });
+  const settings = ['listen: "127.0.0.1:-1"', 'jetstream { store_dir: old }', 'pid_file: old.pid', 'ports_file_dir: "."'];
+  writeFileSync(join(work, 'old.conf'), settings.join('\n'));
+  const server = spawn('nats-server', ['-c', 'old.conf'], { cwd: work, stdio: 'ignore' });
   stopOldServer = () => server.kill();
   const file = join(work, `nats-server_${String(server.pid)}.ports`);
   await expect.poll(() => existsSync(file) && readFileSync(file, 'utf8').endsWith('}')).toBe(true);
@@ -61,10 +61,12 @@ test.beforeAll(async ({ browser }) => {
     organization_id,
     scopes: ['*'],
   });
+  writeFileSync(join(work, 'penstock'), `#!/bin/sh\nexec '${join(root, 'penstock')}' "$@"\n`, { mode: 0o755 });
   env = {
     ...process.env,
     NATS_CONTEXT: '',
     NATS_URL: addresses().client,
+    LEAF_URL: (addresses() as { leaf?: string }).leaf,
     NATS_CREDS: reader.creds,
     NATS_TIMEOUT: '20s',
     PENSTOCK_ENDPOINT: addresses().console,
@@ -90,7 +92,7 @@ test('the contents name every page of the guide', () => {
 for (const page of pages.filter((name) => examples(name).length > 0)) {
   test(`the commands of ${page} work`, async () => {
     for (const example of examples(page)) {
-      if (/^api |\$\(api |stream restore/m.test(example)) {
+      if (/^api |\$\(api |--pid-file/m.test(example)) {
         await run(example);
       } else {
         // What the example before it changed takes a moment to reach every node.
