@@ -5,6 +5,7 @@ import io.penstock.chaos.edge.Scenario;
 import io.penstock.chaos.edge.Topology;
 import io.penstock.chaos.host.Folders;
 import io.penstock.testkit.Programs;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -56,7 +57,14 @@ final class EdgeCommand implements Callable<Integer> {
             String name = scenario.name().toLowerCase(Locale.ROOT);
             Path folder = place.folder("edge-" + name);
             System.out.printf("%s: %s, for %d s%n", name, scenario.text(), seconds);
-            EdgeRun.Result result = EdgeRun.run(scenario, programs, folder, Duration.ofSeconds(seconds), rate);
+            EdgeRun.Result result;
+            try {
+                result = EdgeRun.run(scenario, programs, folder, Duration.ofSeconds(seconds), rate);
+            } catch (IOException e) {
+                System.out.println("  FAILED: " + e.getMessage() + "; the logs are in " + folder);
+                passed = false;
+                continue;
+            }
             boolean met = report(result);
             if (met && result.violations().passed()) {
                 Folders.remove(folder);

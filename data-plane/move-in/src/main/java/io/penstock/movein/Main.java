@@ -119,6 +119,8 @@ public final class Main implements Callable<Integer> {
     private boolean help;
 
     public static void main(String[] args) {
+        // Bouncy Castle's native library is slow to load, and one signature does not need it.
+        System.setProperty("org.bouncycastle.native.cpu_variant", "java");
         System.exit(commandLine().execute(args));
     }
 
@@ -191,6 +193,9 @@ public final class Main implements Callable<Integer> {
                     new CutOver.Setting(origin, target, link, settle, old.canPauseConsumers(), report::say), report);
             if (setup != null) {
                 mover.link(setup, linkTimeout);
+            }
+            if (old.clustered() && !finished && plan.moves().stream().noneMatch(StreamMove::isWithoutWrites)) {
+                mover.awaitMembers(from.endpoint(), linkTimeout);
             }
             mover.move(plan.moves(), old, own, mirrorOnly);
             return 0;

@@ -8,7 +8,9 @@ import io.penstock.movein.plan.Amounts;
 import io.penstock.movein.plan.Marks;
 import io.penstock.movein.plan.Side;
 import io.penstock.movein.plan.StreamMove;
+import io.penstock.movein.server.Endpoint;
 import io.penstock.movein.server.MoveException;
+import io.penstock.movein.server.Server;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,6 +39,25 @@ final class Mover {
             throw new MoveException("the origin has not linked to the target. Its log says why; look for \"leafnode\"");
         }
         report.say("The origin is linked to the target.");
+    }
+
+    /** A server of the origin's cluster without a link of its own would leave its publishers without their streams. */
+    void awaitMembers(Endpoint origin, Duration limit) {
+        for (String address : setting.origin().nats().getServerInfo().getConnectURLs()) {
+            boolean linked = true;
+            try (Server member = Server.connect(
+                    "origin", origin.at(address), setting.origin().timeout())) {
+                if (!setting.link().awaitAt(member, Duration.ZERO)) {
+                    report.say("Waiting for the link of the server at " + address + " ...");
+                    linked = setting.link().awaitAt(member, limit);
+                }
+            } catch (MoveException e) {
+                report.say("The link of one server is not checked: " + e.getMessage());
+            }
+            if (!linked) {
+                throw new MoveException("the origin's server at " + address + " has not linked to the target");
+            }
+        }
     }
 
     void move(List<StreamMove> moves, Side origin, Side target, boolean mirrorOnly) {

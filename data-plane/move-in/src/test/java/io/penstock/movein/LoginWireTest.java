@@ -108,6 +108,12 @@ class LoginWireTest {
                 .contains("is not a URL")
                 .doesNotContain("secret");
         assertThat(dryRun("--from", target.url(), "--from-creds", "none.creds")).contains("cannot read none.creds");
+        assertThat(dryRun(
+                        "--from",
+                        target.url(),
+                        "--from-creds",
+                        target.configuration().toString()))
+                .contains("holds no user's seed");
         assertThat(dryRun("--from", target.url(), "--timeout", "30")).contains("is not a time such as");
         assertThat(dryRun("--from", target.url(), "--settle", "1,000s")).contains("is not a time such as");
         assertThat(dryRun("--from", target.url(), "--timeout", "1,5 Min", "--account", "A"))

@@ -3,6 +3,7 @@ package io.penstock.movein;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -23,6 +24,7 @@ import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -69,6 +71,7 @@ class MoveInWireTest {
                   STEPS { jetstream: enabled, users: [{user: steps, password: p}] }
                   KINDS { jetstream: enabled, users: [{user: kinds, password: p}] }
                   KILLED { jetstream: enabled, users: [{user: killed, password: p}] }
+                  CLUSTER { jetstream: enabled, users: [{user: cluster, password: p}] }
                   SMALL { jetstream { max_streams: 2, max_file: 10000 }, users: [{user: small, password: p}] }
                   TIGHT { jetstream { max_streams: 1 }, users: [{user: tight, password: p}] }
                 }
@@ -125,7 +128,7 @@ class MoveInWireTest {
                                 "--to=" + url(user, ours.port()),
                                 "--leaf-url=" + url(user, LEAF_PORT),
                                 "--server-config=" + old.configuration(),
-                                "--pid-file=" + folder.resolve("pid"),
+                                "--pid-file=" + old.folder().resolve("pid"),
                                 "--settle=50ms",
                                 "--timeout=60s",
                                 "--link-timeout=60s"),
@@ -369,6 +372,53 @@ class MoveInWireTest {
         }
 
         succeed();
+
+        Map<Long, String> acknowledged = orders.finish();
+        assertThat(stored(target, "ORDERS")).isEqualTo(acknowledged);
+    }
+
+    @Test
+    void waitsForEveryServerOfAClusterAndMovesItsReplicatedStream() throws Exception {
+        user = "cluster";
+        List<Integer> routes = List.of(ServerProcess.freePort(), ServerProcess.freePort());
+        List<ServerProcess> members = new ArrayList<>();
+        for (int i = 0; i < 2; i++) {
+            members.add(keep(ServerProcess.start(Programs.reference(), folder.resolve("n" + i), """
+                    server_name: n%d
+                    jetstream { store_dir: "@STORE@", domain: old }
+                    cluster { name: old, listen: "127.0.0.1:%d", routes: ["nats://127.0.0.1:%d"] }
+                    pid_file: "@DIR@/pid"
+                    accounts { APP { jetstream: enabled, users: [{user: app, password: p}] } }
+                    """.formatted(
+                            i, routes.get(i), routes.get(1 - i)))));
+        }
+        old = members.getFirst();
+        ServerProcess second = members.getLast();
+        origin = connect(url("app", old.port()));
+        target = connect(url(user, ours.port()));
+        await().atMost(PATIENCE)
+                .ignoreExceptions()
+                .until(() -> create(origin, "ORDERS", "'subjects':['orders'],'num_replicas':2")
+                        .has("config"));
+        assertThat(run(_ -> {}).output()).contains("the target is a single node. Use --replicas 1");
+        TestingCommand waiting = run(
+                line -> {
+                    if (line.contains("the server at 127.0.0.1:" + second.port())) {
+                        throw new TestingCommand.Killed();
+                    }
+                },
+                "--replicas=1");
+        assertThat(waiting.exit()).as(waiting.output()).isEqualTo(TestingCommand.KILLED);
+        assertThat(target.streams()).isEmpty();
+
+        second.stop();
+        Files.copy(old.folder().resolve("move-in.conf"), second.folder().resolve("move-in.conf"));
+        Files.writeString(second.configuration(), "include move-in.conf\n", StandardOpenOption.APPEND);
+        second.start();
+        TestingPublisher orders =
+                keep(new TestingPublisher(connect(url("app", second.port())).nats(), "orders"));
+        orders.awaitMore();
+        succeed("--replicas=1");
 
         Map<Long, String> acknowledged = orders.finish();
         assertThat(stored(target, "ORDERS")).isEqualTo(acknowledged);

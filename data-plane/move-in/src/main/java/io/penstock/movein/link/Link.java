@@ -54,8 +54,13 @@ public final class Link {
     }
 
     public boolean await(Duration limit) {
+        return awaitAt(origin, limit);
+    }
+
+    /** Waits until a client of this server of the origin reaches the target. */
+    public boolean awaitAt(Server member, Duration limit) {
         Deadline deadline = Deadline.in(limit);
-        while (!isUp()) {
+        while (!isAnswered(member, probe)) {
             if (!deadline.pause(POLL)) {
                 return false;
             }

@@ -59,7 +59,9 @@ public final class CutOver {
             } else {
                 consumers.resume();
             }
-            say(Amounts.count(move.consumers().size(), "consumer") + " ready");
+            if (!move.consumers().isEmpty()) {
+                say(Amounts.count(move.consumers().size(), "consumer") + " ready");
+            }
             origin.markMoved();
             say("marked as moved at the origin");
         }
@@ -74,10 +76,10 @@ public final class CutOver {
     private Duration handOver() {
         Instant stopped;
         try {
-            if (!Marks.isStopped(move.origin()) && setting.pausesConsumers) {
-                // Until the end of this time a queue keeps its messages, and with them the ids that publishers may
-                // repeat.
-                origin.pauseConsumers(setting.settle, move.isQueue());
+            // A queue waits the whole time, so that it still has the ids that publishers may repeat.
+            if (!Marks.isStopped(move.origin())
+                    && setting.pausesConsumers
+                    && origin.pauseConsumers(setting.settle, move.isQueue())) {
                 say("consumers paused at the origin");
             }
             if (!setting.link.await(target.timeout())) {

@@ -40,8 +40,9 @@ final class OriginStream {
      * Pauses the consumers and gives their workers time to acknowledge.
      *
      * @param whole whether to wait also when nothing is pending
+     * @return whether the stream has any
      */
-    void pauseConsumers(Duration settle, boolean whole) {
+    boolean pauseConsumers(Duration settle, boolean whole) {
         List<JsonNode> consumers = consumers();
         for (JsonNode consumer : consumers) {
             if (!consumer.path("paused").asBoolean()) {
@@ -52,6 +53,7 @@ final class OriginStream {
         while (!consumers.isEmpty() && (whole || awaitsAcks()) && deadline.pause(POLL)) {
             // The workers are finishing what they have.
         }
+        return !consumers.isEmpty();
     }
 
     private boolean awaitsAcks() {

@@ -115,7 +115,7 @@ public record Plan(List<StreamMove> moves, List<String> obstacles, List<String> 
                             : ": the target has another stream of this name. Delete that one, or use --skip."));
         } else if (move.stage() == StreamMove.Stage.MOVED && move.target().isMissingNode()) {
             notes.add(move.name() + ": it was moved earlier, but this target does not have it.");
-        } else if (move.awaitsCutOver() && Marks.isStopped(move.origin())) {
+        } else if (move.isWithoutWrites()) {
             notes.add("%s: it has taken no writes since %s, when an earlier run stopped them."
                     .formatted(move.name(), Marks.stoppedAt(move.origin())));
         }

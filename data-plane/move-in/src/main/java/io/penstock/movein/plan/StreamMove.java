@@ -70,6 +70,11 @@ public record StreamMove(JsonNode origin, JsonNode target, List<JsonNode> consum
         return stage() == Stage.NEW || stage() == Stage.MIRRORING;
     }
 
+    /** Whether an earlier run has ended in its write pause. */
+    public boolean isWithoutWrites() {
+        return awaitsCutOver() && Marks.isStopped(origin);
+    }
+
     public long bytes() {
         return origin.at("/state/bytes").asLong();
     }

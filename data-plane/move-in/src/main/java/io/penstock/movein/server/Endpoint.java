@@ -22,10 +22,9 @@ public record Endpoint(List<URI> urls, Login login, Tls tls, String inboxPrefix)
     public record Login(Path creds, Path nkey, String user, String password, String token) {
         void apply(Options.Builder options) {
             if (creds != null) {
-                options.authHandler(Nats.credentials(readable(creds).toString()));
+                options.authHandler(tried(Nats.credentials(readable(creds).toString()), creds));
             } else if (nkey != null) {
-                AuthHandler seed = Nats.credentials(null, readable(nkey).toString());
-                options.authHandler(seed);
+                options.authHandler(tried(Nats.credentials(null, readable(nkey).toString()), nkey));
             }
             if (user != null && password != null) {
                 options.userInfo(user, password);
@@ -33,6 +32,16 @@ public record Endpoint(List<URI> urls, Login login, Tls tls, String inboxPrefix)
                 // As in the nats command, a user without a password is a token.
                 options.token(Objects.requireNonNullElse(token, user).toCharArray());
             }
+        }
+    }
+
+    /** Signs once. That finds a wrong file, and loads the signing code before the server's time-out for the login runs. */
+    private static AuthHandler tried(AuthHandler handler, Path file) {
+        try {
+            var _ = handler.sign(new byte[] {0});
+            return handler;
+        } catch (IllegalStateException e) {
+            throw new MoveException(file + " holds no user's seed", e);
         }
     }
 
@@ -73,6 +82,13 @@ public record Endpoint(List<URI> urls, Login login, Tls tls, String inboxPrefix)
     /** A text in which the users and passwords of URLs are hidden. */
     public static String withoutSecrets(String text) {
         return text.replaceAll("(://|^)[^\\s\"/]*@", "$1***@");
+    }
+
+    /** The same login at another server of the cluster. */
+    public Endpoint at(String hostAndPort) {
+        URI first = urls.getFirst();
+        String user = first.getRawUserInfo() == null ? "" : first.getRawUserInfo() + "@";
+        return new Endpoint(parseUrls(first.getScheme() + "://" + user + hostAndPort), login, tls, inboxPrefix);
     }
 
     boolean wantsTls() {
