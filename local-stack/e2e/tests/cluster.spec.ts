@@ -3,6 +3,12 @@ import { expect, test } from '../support/tenants.ts';
 
 test.describe.configure({ mode: 'serial' });
 
+interface Finding {
+  kind: string;
+  severity: string;
+  target: { name: string };
+}
+
 interface Seen {
   nodes: { name: string; zone: string; state: string }[];
   groups: { streams: string[]; margin: number | null; cluster: { leader: string | null } | null }[];
@@ -23,11 +29,17 @@ test('the margin of a stream goes down with each node that is lost and comes bac
   const streams = `/accounts/${owner.account}/streams`;
   const zone = before.nodes.find((entry) => entry.name === lost)?.zone;
   await owner.call('POST', streams, { name: 'ALONE', subjects: ['alone.>'], num_replicas: 1, placement: { tags: [`az:${zone}`] } });
+  const advice = async () => {
+    await owner.call('POST', `/accounts/${owner.account}/advisor/actions/check`);
+    const { data } = await owner.call<{ data: Finding[] }>('GET', `/accounts/${owner.account}/findings?page[size]=500`);
+    return data.find((one) => one.kind === 'no_replica_to_spare' && one.target.name === 'SAFE')?.severity;
+  };
   node('kill', lost);
   try {
     await expect(page.getByRole('listitem').filter({ hasText: lost })).toContainText('gone', { timeout: 120_000 });
     await expect(row.getByText('0', { exact: true })).toBeVisible({ timeout: 120_000 });
     await expect(page.getByText(/No replica to spare for/)).toBeVisible();
+    await expect.poll(advice, { timeout: 120_000 }).toBe('critical');
     await expect.poll(async () => (await owner.nats('req', 'safe.a', 'with two nodes')).output, { timeout: 120_000 }).toContain('"stream":"SAFE"');
 
     await expect(() => expect(owner.call('GET', streams)).rejects.toThrow(/ALONE has no leader/)).toPass({ timeout: 120_000 });
@@ -52,6 +64,7 @@ test('the margin of a stream goes down with each node that is lost and comes bac
   await expect(page.getByRole('listitem').filter({ hasText: lost })).toContainText('serving', { timeout: 120_000 });
   await expect(row).toContainText('+1', { timeout: 120_000 });
   await expect(page.getByText(/No replica to spare for/)).toBeHidden();
+  await expect.poll(advice, { timeout: 120_000 }).toBeUndefined();
   await expect(page.getByText(/cannot be written/)).toBeHidden();
   await owner.nats('stream', 'rm', 'ALONE', '--force');
 });
