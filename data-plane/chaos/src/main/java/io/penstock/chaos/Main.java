@@ -12,7 +12,8 @@ import picocli.CommandLine.Command;
             FailoverCommand.class,
             RollingCommand.class,
             DrillCommand.class,
-            EdgeCommand.class
+            EdgeCommand.class,
+            RegionsCommand.class
         },
         description = "A cluster of three server processes under faults.")
 public final class Main {

@@ -35,7 +35,6 @@ import org.slf4j.LoggerFactory;
 public final class AccountDirectory {
     private static final Logger LOG = LoggerFactory.getLogger(AccountDirectory.class);
 
-    /** The claim tag of an account of which nothing crosses a gateway. */
     private final AccountRegistry registry;
 
     private final AccountResolver resolver;

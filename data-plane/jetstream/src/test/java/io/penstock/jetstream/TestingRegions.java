@@ -1,0 +1,238 @@
+package io.penstock.jetstream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.internal.JetStreamLimits;
+import io.penstock.broker.region.RegionView;
+import io.penstock.consensus.Checkpointed;
+import io.penstock.consensus.ReplicatedLog;
+import io.penstock.consensus.TestingGroupLoop;
+import io.penstock.consensus.TestingLog;
+import io.penstock.jetstream.TestingNode.Message;
+import io.penstock.jetstream.api.catalog.StandaloneCatalog;
+import io.penstock.jetstream.api.catalog.StandaloneStreams;
+import io.penstock.jetstream.config.JetStreamOptions;
+import io.penstock.jetstream.group.CheckpointParts;
+import io.penstock.jetstream.group.GroupApplier;
+import io.penstock.jetstream.group.GroupName;
+import io.penstock.jetstream.host.GroupHosts;
+import io.penstock.jetstream.host.HostedGroup;
+import io.penstock.jetstream.region.RegionNode;
+import io.penstock.jetstream.region.RegionSettings;
+import io.penstock.storage.disk.TestingDisk;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.StreamSupport;
+
+/** Regions of one node each, with the accounts A and B, in virtual time. Bodies are JSON with apostrophes for quotes. */
+final class TestingRegions {
+    static final long SECOND = 1_000_000_000L;
+
+    final TestingGroupLoop loop = new TestingGroupLoop(1_800_000_000_000_000_000L);
+    final TestingGateways gateways = new TestingGateways(loop);
+    private final List<String> names;
+    private final List<Region> regions = new ArrayList<>();
+    private JetStreamLimits limits = TestingNode.UNLIMITED;
+    private int inboxes;
+    private int starts;
+
+    TestingRegions(String... names) {
+        this.names = List.of(names);
+        this.names.forEach(name -> regions.add(new Region(name)));
+        regions.forEach(Region::start);
+        run(SECOND);
+    }
+
+    Region get(int index) {
+        return regions.get(index);
+    }
+
+    void run(long nanos) {
+        loop.advance(nanos);
+        loop.runAll();
+    }
+
+    /** Gives account A these limits everywhere. */
+    void limit(JetStreamLimits next) {
+        limits = next;
+        regions.forEach(region -> region.hosts.enable("A", region.a.client, next));
+        run(SECOND);
+    }
+
+    void cut(Region region) {
+        gateways.cut(region.name);
+        run(SECOND / 2);
+    }
+
+    void heal() {
+        gateways.heal();
+        run(2 * SECOND);
+    }
+
+    /** One region's node. B is loaded there only when another region asks for it, or a client of it connects. */
+    final class Region implements RegionView {
+        final String name;
+        final Client a;
+        GroupHosts hosts;
+        private final TestingDisk disk = new TestingDisk();
+        private final TestingLoops loops = new TestingLoops(loop, 1);
+        private final TestingLog log = new TestingLog(loops.all().get(1));
+        private final TestingStoreFactory stores = new TestingStoreFactory();
+        private HostedGroup group;
+        private RegionNode node;
+
+        private Region(String name) {
+            this.name = name;
+            this.a = new Client(gateways.client(name, "A"));
+        }
+
+        private void start() {
+            JetStreamOptions options = JetStreamOptions.builder(Path.of("/js"), name + "1")
+                    .region(name)
+                    .meteringAccount("M")
+                    .build();
+            hosts = loops.hosts(options, ++starts, false);
+            hosts.catalog(new StandaloneCatalog(hosts));
+            group = hosts.all().getFirst().open(GroupName.solo(0), log, stores, new CheckpointParts() {
+                @Override
+                public void add(Checkpointed part) {}
+
+                @Override
+                public void remove(Checkpointed part) {}
+            });
+            group.start();
+            loop.runAll();
+            RegionSettings settings = new RegionSettings(this, gateways.client(name, "SYS"), this::connect);
+            node = new RegionNode(hosts, new StandaloneStreams(hosts), settings, disk, options.storeDirectory());
+            node.start();
+            hosts.enable("A", a.client, limits);
+            loop.runAll();
+        }
+
+        void restart() {
+            node.stop();
+            ((GroupApplier) group.context()).roleChanged(ReplicatedLog.Role.STOPPED, "", 0);
+            hosts.control().stop();
+            loop.runAll();
+            log.restart();
+            start();
+        }
+
+        Client connect(String account) {
+            hosts.enable(account, gateways.client(name, account), TestingNode.UNLIMITED);
+            return new Client(gateways.client(name, account));
+        }
+
+        @Override
+        public SortedMap<String, Boolean> others() {
+            SortedMap<String, Boolean> others = new TreeMap<>();
+            names.stream()
+                    .filter(other -> !other.equals(name))
+                    .forEach(other -> others.put(other, gateways.connected(name, other)));
+            return others;
+        }
+    }
+
+    /** A client of one account in one region. */
+    final class Client {
+        final InternalClient client;
+
+        Client(InternalClient client) {
+            this.client = client;
+        }
+
+        List<Message> subscribe(String subject) {
+            List<Message> messages = new ArrayList<>();
+            client.subscribe(subject, message -> messages.add(Message.of(message)));
+            return messages;
+        }
+
+        /** Sends a request without waiting; the list gets all replies. */
+        List<Message> send(String subject, String body, String... headers) {
+            String inbox = "_INBOX." + ++inboxes;
+            List<Message> replies = subscribe(inbox);
+            client.publish(
+                    subject,
+                    inbox,
+                    TestingNode.headers(headers),
+                    body.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+            return replies;
+        }
+
+        /** The only reply, or null when none comes within 5 s. */
+        Message request(String subject, String body, String... headers) {
+            loop.runAll();
+            List<Message> replies = send(subject, body, headers);
+            for (int waited = 0; waited < 500 && replies.isEmpty(); waited++) {
+                run(SECOND / 100);
+            }
+            run(5 * TestingGateways.LATENCY);
+            assertThat(replies).as("replies to " + subject).hasSizeLessThan(2);
+            return replies.isEmpty() ? null : replies.getFirst();
+        }
+
+        JsonNode json(String subject, String body, String... headers) {
+            Message reply = request(subject, body, headers);
+            assertThat(reply).as("a reply to " + subject).isNotNull();
+            return TestingNode.json(reply);
+        }
+
+        JsonNode api(String subject, String body) {
+            return json("$JS.API." + subject, body);
+        }
+
+        /** Asks one region by its prefix. */
+        JsonNode api(String region, String subject, String body) {
+            return json("$JS.region-" + region + ".API." + subject, body);
+        }
+
+        JsonNode ok(String subject, String body) {
+            JsonNode answer = api(subject, body);
+            assertThat(answer.has("error")).as("%s: %s", subject, answer).isFalse();
+            return answer;
+        }
+
+        JsonNode create(String stream, String more) {
+            return api("STREAM.CREATE." + stream, config(stream, more));
+        }
+
+        JsonNode stream(String stream, String more) {
+            return ok("STREAM.CREATE." + stream, config(stream, more));
+        }
+
+        JsonNode consumer(String stream, String name, String more) {
+            return ok(
+                    "CONSUMER.CREATE." + stream + "." + name,
+                    "{'stream_name':'%s','config':{'durable_name':'%s','ack_policy':'explicit'%s}}"
+                            .formatted(stream, name, more.isEmpty() ? "" : "," + more));
+        }
+
+        JsonNode info(String stream) {
+            return ok("STREAM.INFO." + stream, "");
+        }
+
+        long messages(String stream) {
+            return info(stream).at("/state/messages").asLong();
+        }
+    }
+
+    static String config(String stream, String more) {
+        return "{'name':'" + stream + "'" + (more.isEmpty() ? "" : "," + more) + "}";
+    }
+
+    static List<String> texts(JsonNode array) {
+        return StreamSupport.stream(array.spliterator(), false)
+                .map(JsonNode::asText)
+                .toList();
+    }
+
+    static String description(JsonNode answer) {
+        return answer.at("/error/description").asText();
+    }
+}

@@ -1,0 +1,246 @@
+package io.penstock.server;
+
+import static io.penstock.server.TestingSites.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.nats.client.Connection;
+import io.nats.client.Message;
+import io.nats.client.Nats;
+import io.nats.client.Options;
+import io.nats.client.Subscription;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A cluster in the east and a node alone in the west, used with the nats CLI. The steps share them, as starting takes long. */
+@Tag("wire")
+class RegionsWireTest {
+    private static final int EAST_NODES = 3;
+
+    /** The gateway ports of the east's nodes and of the west, then the east's route ports. */
+    private final List<Integer> ports = TestingPorts.free(2 * EAST_NODES + 1);
+
+    private final List<TestingNode> easts = new ArrayList<>();
+
+    @TempDir
+    Path directory;
+
+    private TestingIdentities identities;
+    private TestingSites sites;
+    private TestingNode west;
+    private TestingClient inEast;
+    private TestingClient inWest;
+
+    @Test
+    void oneAccountSpansTwoRegionsAndOutlivesTheLossOfOne() throws Exception {
+        identities = new TestingIdentities(directory);
+        try (TestingSites opened = new TestingSites(directory)) {
+            sites = opened;
+            start();
+            streamsOfEitherRegionWorkFromTheOther();
+            bucketsAndBackupsWorkFromTheOtherRegion();
+            clientsSeeNoRequestBetweenRegions();
+            aMirrorTakesOverFromADeadRegion();
+            theReturnShowsAConflictAndKeepsBothCopies();
+            claimsCloseARegion();
+        }
+    }
+
+    private void start() throws Exception {
+        for (int i = 0; i < EAST_NODES; i++) {
+            String cluster = "cluster { name: east, listen: \"127.0.0.1:%d\", routes: [%s] }\n"
+                    .formatted(ports.get(EAST_NODES + 1 + i), urls(ports.subList(EAST_NODES + 1, ports.size())));
+            easts.add(
+                    sites.start(TestingProgram.OURS, "e" + i, configuration("east", "e" + i, ports.get(i)) + cluster));
+        }
+        west = sites.start(TestingProgram.OURS, "w", configuration("west", "w", ports.get(EAST_NODES)));
+        inEast = connect(easts.getFirst(), "a");
+        inWest = connect(west, "a");
+        awaitRegions();
+    }
+
+    private String configuration(String region, String node, int port) {
+        String preload = "resolver_preload { ";
+        return identities
+                        .configuration(directory.resolve(node).resolve("jwt"))
+                        .replace(preload, preload + identities.account() + ": " + identities.accountJwt() + ", ")
+                + """
+                jetstream { store_dir: "@STORE@", domain: all }
+                gateway { name: %s, listen: "127.0.0.1:%d", authorization { timeout: 30 }
+                          gateways: [{ name: east, urls: [%s] }, { name: west, urls: [%s] }] }
+                """.formatted(region, port, urls(ports.subList(0, EAST_NODES)), urls(List.of(ports.get(EAST_NODES))));
+    }
+
+    private static String urls(List<Integer> ports) {
+        return ports.stream().map(port -> "\"nats://127.0.0.1:" + port + "\"").collect(Collectors.joining(", "));
+    }
+
+    private TestingClient connect(TestingNode node, String user) throws IOException, InterruptedException {
+        return new TestingClient(sites.connect(
+                node,
+                Options.builder()
+                        .authHandler(
+                                Nats.credentials(identities.credentials(user).toString()))));
+    }
+
+    private void awaitRegions() {
+        for (TestingClient client : List.of(inEast, inWest)) {
+            await("both regions", () -> {
+                JsonNode info = client.attempt("INFO");
+                return info.has("streams") && !info.has("missing_regions");
+            });
+        }
+    }
+
+    /** What the CLI prints, if it ends as expected. */
+    private String cli(boolean succeeds, TestingNode node, String line) throws IOException, InterruptedException {
+        List<String> command = new ArrayList<>(List.of(
+                TestingNodes.cli().toString(),
+                "--no-context",
+                "--timeout=30s",
+                "--server=nats://127.0.0.1:" + node.port("nats"),
+                "--creds=" + identities.credentials("a")));
+        command.addAll(List.of(line.split(" ")));
+        Process process = new ProcessBuilder(command)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .start();
+        process.getOutputStream().close();
+        String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor() == 0).as("nats %s: %s", line, text).isEqualTo(succeeds);
+        return text;
+    }
+
+    private String east(String line) throws IOException, InterruptedException {
+        return cli(true, easts.getLast(), line);
+    }
+
+    private String west(String line) throws IOException, InterruptedException {
+        return cli(true, west, line);
+    }
+
+    private void streamsOfEitherRegionWorkFromTheOther() throws Exception {
+        east("stream add ORDERS --subjects=orders.> --cluster=west --defaults");
+        inWest.stream("LOG", "'subjects':['log'],'num_replicas':3,'placement':{'cluster':'east'}");
+        inEast.stream("COPY", "'mirror':{'name':'ORDERS'},'num_replicas':3");
+        assertThat(cli(false, west, "stream add X --subjects=x --cluster=south --defaults"))
+                .contains("no suitable peers for placement (10005)");
+        inEast.publish("orders.new", 1, 100);
+        inWest.publish("log", 1, 100);
+
+        east("consumer add ORDERS c --pull --defaults");
+        assertThat(east("consumer next ORDERS c --count=2 --raw").lines()).containsExactly("1", "2");
+        inEast.await("CONSUMER.INFO.ORDERS.c", "/ack_floor/stream_seq", 2);
+        assertThat(inWest.texts("LOG", 100)).isEqualTo(TestingClient.numbers(1, 100));
+        assertThat(west("--js-domain=all stream ls --names").lines()).containsExactly("COPY", "LOG", "ORDERS");
+        assertThat(east("stream report")).contains("COPY", "LOG", "ORDERS");
+        assertThat(inWest.require("INFO", "").get("streams").asInt()).isEqualTo(3);
+    }
+
+    private void bucketsAndBackupsWorkFromTheOtherRegion() throws Exception {
+        west("kv add K --cluster=east --replicas=3");
+        west("kv put K key value");
+        assertThat(west("kv get K key --raw")).isEqualTo("value");
+
+        byte[] content = new byte[1 << 20];
+        new Random(1).nextBytes(content);
+        Files.write(directory.resolve("file"), content);
+        east("object add O --cluster=west");
+        east("object put O file --no-progress");
+        east("object get O file --output=got --no-progress");
+        assertThat(directory.resolve("got")).hasBinaryContent(content);
+
+        east("stream backup OBJ_O backup --no-progress");
+        east("object rm O -f");
+        east("stream restore backup --no-progress");
+        JsonNode restored = inEast.require("STREAM.INFO.OBJ_O", "");
+        assertThat(restored.at("/cluster/name").asText()).isEqualTo("west");
+        assertThat(restored.at("/state/bytes").asLong()).isGreaterThan(content.length);
+    }
+
+    private void clientsSeeNoRequestBetweenRegions() throws Exception {
+        Subscription all = inWest.nats().subscribe(">");
+        TestingSites.settle(inEast.nats(), inWest.nats());
+        inEast.require("STREAM.LIST", "");
+        inEast.require("STREAM.INFO.ORDERS", "");
+        TestingSites.settle(inEast.nats(), inWest.nats());
+        while (all.getPendingMessageCount() > 0) {
+            Message message = all.nextMessage(TestingSites.PATIENCE);
+            assertThat(message.getSubject()).doesNotStartWith("$JS.REGION.").doesNotContain("_penstock");
+        }
+        all.unsubscribe();
+        assertThat(cli(false, west, "sub orders.> --queue=_sys_penstock_publish_x --count=1"))
+                .containsIgnoringCase("permissions violation");
+    }
+
+    private void aMirrorTakesOverFromADeadRegion() throws Exception {
+        inEast.awaitMessages("COPY", 100);
+        west.close();
+        inEast.await("STREAM.INFO.ORDERS", "/error/err_code", 10194);
+        assertThat(cli(false, easts.getLast(), "stream info ORDERS")).contains("region \"west\" is unreachable");
+        assertThat(inEast.require("STREAM.LIST", "").get("missing").toString()).isEqualTo("[\"OBJ_O\",\"ORDERS\"]");
+
+        assertThat(inEast.require("STREAM.PROMOTE.COPY", "")
+                        .at("/config/subjects/0")
+                        .asText())
+                .isEqualTo("orders.>");
+        inEast.publish("orders.new", 101, 200);
+        east("stream add BOTH --subjects=both --defaults");
+        inEast.publish("both", 1, 1);
+    }
+
+    /** The west starts without its gateways first, and makes a stream that the east has made too. */
+    private void theReturnShowsAConflictAndKeepsBothCopies() throws Exception {
+        String joined = configuration("west", "w", ports.get(EAST_NODES));
+        west = sites.start(TestingProgram.OURS, "w", joined.substring(0, joined.indexOf("gateway {")));
+        inWest = connect(west, "a");
+        inWest.stream("BOTH", "'subjects':['both']");
+        inWest.publish("both", 1, 2);
+        west.close();
+        west = sites.start(TestingProgram.OURS, "w", joined);
+        inWest = connect(west, "a");
+        awaitRegions();
+
+        inEast.await("STREAM.INFO.ORDERS", "/superseded_by/stream", "COPY");
+        inWest.publish("orders.new", 201, 300);
+        assertThat(inWest.texts("COPY", 300)).isEqualTo(TestingClient.numbers(1, 300));
+        assertThat(inEast.texts("ORDERS", 100)).isEqualTo(TestingClient.numbers(1, 100));
+
+        inEast.await("STREAM.INFO.BOTH", "/conflicts/0/region", "west");
+        west.awaitLog("stream BOTH of account " + identities.account() + " conflicts with stream BOTH in region east");
+        assertThat(west.get("metrics").body()).containsPattern("penstock_jetstream_region_conflicts\\S* 1(\\.0)?\n");
+        inEast.publish("both", 2, 5);
+        inEast.awaitMessages("BOTH", 5);
+        inWest.awaitMessages("BOTH", 2);
+        assertThat(east("--js-domain=region-west stream get BOTH 2")).contains("Item: BOTH#2");
+        east("--js-domain=region-west stream rm BOTH -f");
+        inWest.awaitMessages("BOTH", 5);
+    }
+
+    private void claimsCloseARegion() throws Exception {
+        String jwt = identities.accountJwt("penstock-region:east");
+        TestingClient operator = connect(west, "sys");
+        await("the client in the west to be closed", () -> {
+            operator.request("$SYS.REQ.CLAIMS.UPDATE", null, jwt, Duration.ofSeconds(2));
+            return inWest.nats().getStatus() == Connection.Status.CLOSED;
+        });
+        assertThat(cli(false, west, "stream ls")).containsIgnoringCase("authorization violation");
+        await(
+                "the placement to be refused",
+                () -> inEast.ask("STREAM.CREATE.X", "{'name':'X','placement':{'cluster':'west'}}")
+                                .at("/error/err_code")
+                                .asInt()
+                        == 10005);
+        inEast.awaitMessages("ORDERS", 100);
+    }
+}
