@@ -20,7 +20,7 @@ interface Props {
 
 export function RulesTab({ account, channels, blocked, onEdit }: Props) {
   const rules = useRules(account);
-  const remove = useDeleteRule(account);
+  const remove = useDeleteRule();
   const [deleting, setDeleting] = useState<Rule | null>(null);
   const names = (rule: Rule) =>
     channels

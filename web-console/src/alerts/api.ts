@@ -48,8 +48,8 @@ export function useSaveRule(account: string, rule: Rule | null) {
     changes: RULES,
     send: async (fields: RuleBody, header) => {
       await (rule
-        ? api.PATCH('/v1/accounts/{account}/alert-rules/{rule}', {
-            params: { path: { account, rule: rule.id }, header: { 'If-Match': rule.etag } },
+        ? api.PATCH('/v1/alert-rules/{rule}', {
+            params: { path: { rule: rule.id }, header: { 'If-Match': rule.etag } },
             body: fields,
           })
         : api.POST('/v1/accounts/{account}/alert-rules', { params: { path: { account }, header }, body: fields }));
@@ -57,12 +57,12 @@ export function useSaveRule(account: string, rule: Rule | null) {
   });
 }
 
-export function useDeleteRule(account: string) {
+export function useDeleteRule() {
   return useWrite({
     changes: RULES,
     send: (rule: Rule) =>
-      api.DELETE('/v1/accounts/{account}/alert-rules/{rule}', {
-        params: { path: { account, rule: rule.id }, header: { 'If-Match': rule.etag } },
+      api.DELETE('/v1/alert-rules/{rule}', {
+        params: { path: { rule: rule.id }, header: { 'If-Match': rule.etag } },
       }),
   });
 }

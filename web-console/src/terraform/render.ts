@@ -91,7 +91,7 @@ const KINDS = {
     shape: (object) => ({ ...object, principal_id: (object.principal as Raw | undefined)?.id }),
   },
   notification_channel: { attributes: NOTIFICATION_CHANNEL, label: name, importId: (object) => path(object.organization_id, object.id) },
-  alert_rule: { attributes: ALERT_RULE, label: name, importId: (object) => path(object.account_id, object.id) },
+  alert_rule: { attributes: ALERT_RULE, label: name, importId: id },
   subscription: {
     attributes: SUBSCRIPTION,
     label: () => 'this',

@@ -209,7 +209,7 @@ class AlertsTest extends ApiTest {
         lag(60, 0);
         lag(120, 50);
         assertThat(api.delete(channels(tenant) + "/" + hook).code()).isEqualTo("has_dependents");
-        api.delete(tenant.accountPath() + "/alert-rules/" + rule);
+        api.delete("/v1/alert-rules/" + rule);
         assertThat(finished(hook, 3).findValuesAsText("state"))
                 .containsExactlyInAnyOrder("dropped", "delivered", "delivered");
         assertThat(alerts().findValuesAsText("resolution")).containsExactlyInAnyOrder("rule_changed", "recovered");

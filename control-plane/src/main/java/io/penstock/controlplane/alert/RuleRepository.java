@@ -1,7 +1,5 @@
 package io.penstock.controlplane.alert;
 
-import io.penstock.controlplane.problem.ProblemException;
-import io.penstock.controlplane.tenancy.Scope;
 import io.penstock.controlplane.tenancy.TenantRepository;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
@@ -9,13 +7,6 @@ import java.util.List;
 /** Alert rules of one organisation. */
 @ApplicationScoped
 public class RuleRepository extends TenantRepository<RuleEntity> {
-    RuleEntity get(Scope scope, String accountId, String id) {
-        RuleEntity row = get(scope, id);
-        if (!row.accountId.equals(accountId)) {
-            throw ProblemException.notFound();
-        }
-        return row;
-    }
 
     /** The rules of a deleted account do not count, since nobody can change them. */
     List<String> namesUsing(ChannelEntity channel) {

@@ -11,8 +11,10 @@ import io.penstock.controlplane.audit.Audit;
 import io.penstock.controlplane.history.Samples;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.controlplane.tenancy.Locator;
 import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.tenancy.Scope;
+import io.penstock.controlplane.tenancy.Tenancy;
 import io.penstock.controlplane.tenancy.Window;
 import io.penstock.controlplane.web.Bodies;
 import io.penstock.controlplane.web.Etags;
@@ -20,6 +22,7 @@ import io.penstock.controlplane.web.Idempotency;
 import io.penstock.controlplane.web.Ids;
 import io.penstock.controlplane.web.Names;
 import io.penstock.controlplane.web.Paging;
+import io.penstock.controlplane.web.RequestInfo;
 import io.penstock.controlplane.web.Requires;
 import io.penstock.controlplane.web.Shown;
 import io.smallrye.common.annotation.RunOnVirtualThread;
@@ -50,12 +53,16 @@ import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 
 /** An account's alert rules. */
-@Path("/v1/accounts/{account}/alert-rules")
+@Path("/v1")
 @Produces("application/json")
 @RunOnVirtualThread
 public class RuleResource {
     private static final int MAX_CHANNELS = 5;
+    private static final String PATH = "/v1/alert-rules/";
 
+    private final RequestInfo request;
+    private final Tenancy tenancy;
+    private final Locator locator;
     private final AccountAccess access;
     private final RuleRepository rows;
     private final ChannelRepository channels;
@@ -72,6 +79,9 @@ public class RuleResource {
     private final Clock clock;
 
     RuleResource(
+            RequestInfo request,
+            Tenancy tenancy,
+            Locator locator,
             AccountAccess access,
             RuleRepository rows,
             ChannelRepository channels,
@@ -86,6 +96,9 @@ public class RuleResource {
             Audit audit,
             Ids ids,
             Clock clock) {
+        this.request = request;
+        this.tenancy = tenancy;
+        this.locator = locator;
         this.access = access;
         this.rows = rows;
         this.channels = channels;
@@ -142,6 +155,7 @@ public class RuleResource {
 
     @GET
     @Requires(Permission.STREAMS_READ)
+    @Path("/accounts/{account}/alert-rules")
     public Paging.Page<AlertRule> list(@PathParam("account") String account, @Context UriInfo uri) {
         Window window = paging.window(uri);
         return access.require(
@@ -153,6 +167,7 @@ public class RuleResource {
 
     @POST
     @Requires(Permission.STREAMS_WRITE)
+    @Path("/accounts/{account}/alert-rules")
     @Consumes("application/json")
     public Response create(@PathParam("account") String account, byte[] body) {
         AlertRuleCreate form = bodies.read(body, AlertRuleCreate.class);
@@ -172,31 +187,28 @@ public class RuleResource {
                     row.updatedAt = row.createdAt;
                     fill(row, form);
                     rows.persistAndFlush(row);
+                    locator.add(row.id, row.orgId, account);
                     record(scope, "created", row);
-                    return idempotency.settle(Idempotency.Answer.created(path(account), view(row)));
+                    return idempotency.settle(Idempotency.Answer.created(PATH, view(row)));
                 }));
     }
 
     @GET
     @Requires(Permission.STREAMS_READ)
-    @Path("/{rule}")
-    public Response get(@PathParam("account") String account, @PathParam("rule") String id) {
+    @Path("/alert-rules/{rule}")
+    public Response get(@PathParam("rule") String id) {
         return Etags.answer(
-                access.require(account, Permission.STREAMS_READ, (scope, _) -> view(rows.get(scope, account, id))));
+                access.require(accountOf(id), Permission.STREAMS_READ, (scope, _) -> view(rows.get(scope, id))));
     }
 
     @PATCH
     @Requires(Permission.STREAMS_WRITE)
-    @Path("/{rule}")
+    @Path("/alert-rules/{rule}")
     @Consumes({"application/merge-patch+json", "application/json"})
-    public Response update(
-            @PathParam("account") String account,
-            @PathParam("rule") String id,
-            @HeaderParam("If-Match") String ifMatch,
-            byte[] body) {
+    public Response update(@PathParam("rule") String id, @HeaderParam("If-Match") String ifMatch, byte[] body) {
         ObjectNode patch = bodies.object(body);
-        return Etags.answer(change(account, (scope, owner) -> {
-            RuleEntity row = rows.get(scope, account, id);
+        return Etags.answer(change(accountOf(id), (scope, owner) -> {
+            RuleEntity row = rows.get(scope, id);
             Etags.check(ifMatch, Etags.ofVersion(row.version));
             ObjectNode before = fields(row);
             fill(
@@ -216,16 +228,14 @@ public class RuleResource {
 
     @DELETE
     @Requires(Permission.STREAMS_WRITE)
-    @Path("/{rule}")
-    public Response delete(
-            @PathParam("account") String account,
-            @PathParam("rule") String id,
-            @HeaderParam("If-Match") String ifMatch) {
-        return change(account, (scope, owner) -> {
-            RuleEntity row = rows.get(scope, account, id);
+    @Path("/alert-rules/{rule}")
+    public Response delete(@PathParam("rule") String id, @HeaderParam("If-Match") String ifMatch) {
+        return change(accountOf(id), (scope, owner) -> {
+            RuleEntity row = rows.get(scope, id);
             Etags.check(ifMatch, Etags.ofVersion(row.version));
             alerting.ruleChanged(owner, row, true);
             rows.delete(row);
+            locator.remove(id);
             record(scope, "deleted", row);
             return Response.noContent().build();
         });
@@ -262,11 +272,7 @@ public class RuleResource {
     }
 
     private void record(Scope scope, String verb, RuleEntity row) {
-        audit.success(
-                scope,
-                "alert_rule." + verb,
-                path(row.accountId) + row.id,
-                Map.of("name", row.name, "rule", fields(row)));
+        audit.success(scope, "alert_rule." + verb, PATH + row.id, Map.of("name", row.name, "rule", fields(row)));
     }
 
     private AlertRule view(RuleEntity row) {
@@ -290,7 +296,7 @@ public class RuleResource {
                 Etags.ofVersion(row.version));
     }
 
-    private static String path(String account) {
-        return "/v1/accounts/" + account + "/alert-rules/";
+    private String accountOf(String id) {
+        return tenancy.onResource(request.principal(), id, scope -> rows.get(scope, id).accountId);
     }
 }
