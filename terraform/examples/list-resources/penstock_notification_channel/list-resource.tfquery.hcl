@@ -1,0 +1,3 @@
+list "penstock_notification_channel" "all" {
+  provider = penstock
+}

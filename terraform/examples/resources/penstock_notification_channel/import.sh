@@ -1,0 +1,2 @@
+#!/bin/sh
+terraform import penstock_notification_channel.example 'acme/on-call'
