@@ -668,7 +668,7 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/v1/accounts/{account}/alert-rules/{rule}": {
+    "/v1/alert-rules/{rule}": {
         parameters: {
             query?: never;
             header?: never;
@@ -10840,7 +10840,6 @@ export interface operations {
             query?: never;
             header?: never;
             path: {
-                account: components["parameters"]["Account"];
                 rule: components["parameters"]["Rule"];
             };
             cookie?: never;
@@ -10870,7 +10869,6 @@ export interface operations {
                 "X-CSRF-Token"?: components["parameters"]["Csrf"];
             };
             path: {
-                account: components["parameters"]["Account"];
                 rule: components["parameters"]["Rule"];
             };
             cookie?: never;
@@ -10897,7 +10895,6 @@ export interface operations {
                 "X-CSRF-Token"?: components["parameters"]["Csrf"];
             };
             path: {
-                account: components["parameters"]["Account"];
                 rule: components["parameters"]["Rule"];
             };
             cookie?: never;
