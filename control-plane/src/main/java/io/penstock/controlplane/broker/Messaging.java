@@ -14,14 +14,16 @@ public interface Messaging {
 
     /** What came of a request. */
     sealed interface Answer {
+        Duration elapsed();
+
         /** The first reply. */
-        record Replied(RawMessage reply) implements Answer {}
+        record Replied(Duration elapsed, RawMessage reply) implements Answer {}
 
         /** Nobody subscribes to the subject. */
-        record NoResponders() implements Answer {}
+        record NoResponders(Duration elapsed) implements Answer {}
 
         /** Somebody got the request and did not reply in time. */
-        record TimedOut() implements Answer {}
+        record TimedOut(Duration elapsed) implements Answer {}
     }
 
     /** Gets the messages of a subscription on a thread of the connection. Must not block. */

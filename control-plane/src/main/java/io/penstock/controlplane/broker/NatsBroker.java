@@ -131,9 +131,10 @@ public class NatsBroker implements Broker {
         }
     }
 
-    /** A connection of its own, for traffic that would delay requests. The caller closes it; its credential lasts ten minutes. */
+    /** A connection of its own for what the tenant's clients send, with {@link RawHeaders}. The caller closes it within ten minutes. */
     Connection connectApart(String accountId) {
-        return connect(accountId, credential(accountId));
+        return connect(
+                accountId, credential(accountId), new Options.Builder().dataPortType(RawHeadersPort.class.getName()));
     }
 
     @Override
@@ -177,7 +178,7 @@ public class NatsBroker implements Broker {
     }
 
     /** Empty when nobody listens on the subject. */
-    private static Optional<Reply> ask(Connection connection, String subject, Headers sent, byte[] payload) {
+    static Optional<Reply> ask(Connection connection, String subject, Headers sent, byte[] payload) {
         try {
             Message answer = connection.request(subject, sent, payload).get(ANSWER.toMillis(), TimeUnit.MILLISECONDS);
             if (answer.isStatusMessage() && answer.getStatus().getCode() == 503) {
@@ -302,7 +303,7 @@ public class NatsBroker implements Broker {
                 lane.unusedUntil = now.plus(CREDENTIAL_KEPT);
             }
             ManagementCredential credential = lane.unused;
-            lane.connection = new SharedConnection(connect(accountId, credential));
+            lane.connection = new SharedConnection(connect(accountId, credential, new Options.Builder()));
             lane.unused = null;
             lane.credentialEnd = credential.expiresAt();
             close(old);
@@ -329,10 +330,9 @@ public class NatsBroker implements Broker {
         }
     }
 
-    private Connection connect(String accountId, ManagementCredential credential) {
+    private Connection connect(String accountId, ManagementCredential credential, Options.Builder builder) {
         List<String> urls = addresses.of(accountId);
-        Options options = new Options.Builder()
-                .servers(urls.toArray(String[]::new))
+        Options options = builder.servers(urls.toArray(String[]::new))
                 .noRandomize()
                 .authHandler(Nats.staticCredentials(
                         credential.jwt().toCharArray(), credential.seed().toCharArray()))
@@ -386,7 +386,7 @@ public class NatsBroker implements Broker {
         }
     }
 
-    static Map<String, List<String>> headers(Headers headers) {
+    private static Map<String, List<String>> headers(Headers headers) {
         Map<String, List<String>> out = new LinkedHashMap<>();
         if (headers != null) {
             headers.forEach((name, values) -> out.put(name, new ArrayList<>(values)));

@@ -2,7 +2,6 @@ package io.penstock.controlplane.broker;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.node.MissingNode;
 import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
 import io.nats.client.Message;
@@ -13,11 +12,12 @@ import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Predicate;
 
 /** {@link Messaging} over the account's management connection. Thread-safe. */
 @ApplicationScoped
@@ -27,11 +27,10 @@ class NatsMessaging implements Messaging {
     /** The broker does not count a queue group with this prefix as interest in a consumer's deliveries. */
     private static final String TAIL_QUEUE_PREFIX = "_penstock_tail_";
 
-    /** What may wait for a receiver, or for the caller of a request. */
+    /** What may wait for a receiver. */
     private static final long MAX_PENDING_BYTES = 8 << 20;
 
     private static final long MAX_PENDING_MESSAGES = 32_768;
-    private static final byte[] NOTHING = {};
 
     private final NatsBroker broker;
     private final ObjectMapper json;
@@ -43,83 +42,75 @@ class NatsMessaging implements Messaging {
         this.clock = clock;
     }
 
-    private interface Sending<T> {
-        T send(Connection connection, Headers headers) throws InterruptedException, TimeoutException;
+    private interface Work<T> {
+        T run() throws InterruptedException, TimeoutException;
     }
 
     @Override
     public void publish(String accountId, Outgoing message) {
-        sending(accountId, message, (connection, headers) -> {
-            connection.publish(message.subject(), headers, message.payload());
-            connection.flush(PATIENCE);
-            return null;
+        explained(() -> {
+            Headers headers = headers(message);
+            try (SharedConnection shared = broker.connectionFor(accountId, size(message, headers))) {
+                shared.connection().publish(message.subject(), headers, message.payload());
+                shared.connection().flush(PATIENCE);
+                return null;
+            }
         });
     }
 
+    /** The reply subject is a management inbox, so only the broker can answer. */
     @Override
     public Optional<JsonNode> store(String accountId, Outgoing message) {
-        // A service on the same subject may reply before the stream does.
-        Answer answer = ask(accountId, message, PATIENCE, reply -> isAcknowledgement(parse(reply.getData())));
-        return switch (answer) {
-            case Answer.NoResponders() -> Optional.empty();
-            case Answer.TimedOut() -> throw unanswered();
-            case Answer.Replied(RawMessage reply) -> {
-                JsonNode ack = parse(reply.payload());
-                if (ack.hasNonNull("error")) {
-                    throw BrokerErrors.problem(ack.get("error"));
-                }
-                yield Optional.of(ack);
-            }
-        };
+        return explained(() -> {
+                    Headers headers = headers(message);
+                    try (SharedConnection shared = broker.connectionFor(accountId, size(message, headers))) {
+                        return NatsBroker.ask(shared.connection(), message.subject(), headers, message.payload());
+                    }
+                })
+                .map(reply -> acknowledgement(reply.data()));
     }
 
     @Override
     public Answer request(String accountId, Outgoing message, Duration timeout) {
-        return ask(accountId, message, timeout, reply -> true);
-    }
-
-    private Answer ask(String accountId, Outgoing message, Duration timeout, Predicate<Message> wanted) {
-        return sending(accountId, message, (connection, headers) -> {
-            // The tenant's clients may not publish to the connection's own inboxes.
-            Subscription inbox = connection.subscribe("_INBOX." + NUID.nextGlobal());
-            inbox.setPendingLimits(MAX_PENDING_MESSAGES, MAX_PENDING_BYTES);
-            try {
-                connection.publish(message.subject(), inbox.getSubject(), headers, message.payload());
-                return await(inbox, System.nanoTime() + timeout.toNanos(), wanted);
-            } finally {
-                if (inbox.isActive()) {
-                    inbox.unsubscribe();
+        return explained(() -> {
+            try (SharedConnection own = new SharedConnection(broker.connectApart(accountId))) {
+                // The tenant's clients may not publish to the connection's own inboxes.
+                Subscription inbox = own.connection().subscribe("_INBOX." + NUID.nextGlobal());
+                inbox.setPendingLimits(1, 0);
+                long began = System.nanoTime();
+                own.connection().publish(message.subject(), inbox.getSubject(), headers(message), message.payload());
+                Message first = inbox.nextMessage(timeout);
+                Duration elapsed = Duration.ofNanos(System.nanoTime() - began);
+                if (first == null) {
+                    return new Answer.TimedOut(elapsed);
                 }
+                RawMessage reply = raw(first);
+                boolean nobody = reply.payload().length == 0
+                        && new String(reply.headers(), StandardCharsets.ISO_8859_1).startsWith("NATS/1.0 503");
+                return nobody ? new Answer.NoResponders(elapsed) : new Answer.Replied(elapsed, reply);
             }
         });
     }
 
-    private Answer await(Subscription inbox, long deadline, Predicate<Message> wanted) throws InterruptedException {
-        for (long left = deadline - System.nanoTime(); left > 0; left = deadline - System.nanoTime()) {
-            Message reply = inbox.nextMessage(Duration.ofNanos(left));
-            if (reply != null && reply.isStatusMessage() && reply.getStatus().getCode() == 503) {
-                return new Answer.NoResponders();
-            }
-            if (reply != null && wanted.test(reply)) {
-                return new Answer.Replied(raw(reply));
-            }
-        }
-        return new Answer.TimedOut();
+    private static Headers headers(Outgoing message) {
+        Headers headers = new Headers();
+        message.headers().forEach((name, values) -> headers.add(name, values));
+        return headers;
     }
 
-    private <T> T sending(String accountId, Outgoing message, Sending<T> sending) {
+    private static long size(Outgoing message, Headers headers) {
+        return message.payload().length + (headers.isEmpty() ? 0L : headers.serializedLength());
+    }
+
+    private static <T> T explained(Work<T> work) {
         try {
-            Headers headers = new Headers();
-            message.headers().forEach((name, values) -> headers.add(name, values));
-            long size = message.payload().length + (headers.isEmpty() ? 0L : headers.serializedLength());
-            try (SharedConnection shared = broker.connectionFor(accountId, size)) {
-                return sending.send(shared.connection(), headers);
-            }
+            return work.run();
         } catch (IllegalArgumentException unsendable) {
             throw ProblemException.of(
                     ErrorCode.BROKER_REJECTED, "This cannot be sent to the broker: " + unsendable.getMessage() + ".");
         } catch (TimeoutException late) {
-            throw unanswered();
+            throw ProblemException.of(
+                    ErrorCode.BROKER_TIMEOUT, "The broker did not answer within " + PATIENCE.toSeconds() + " s.");
         } catch (IllegalStateException closed) {
             throw NatsBroker.lost();
         } catch (InterruptedException interrupted) {
@@ -130,12 +121,17 @@ class NatsMessaging implements Messaging {
 
     @Override
     public Feed subscribe(String accountId, String subject, Receiver receiver) {
+        return explained(() -> open(accountId, subject, receiver));
+    }
+
+    private Feed open(String accountId, String subject, Receiver receiver)
+            throws InterruptedException, TimeoutException {
         try (SharedConnection shared = new SharedConnection(broker.connectApart(accountId))) {
             Dispatcher dispatcher = shared.connection()
                     .createDispatcher(message -> receiver.receive(
                             message.getSubject(),
-                            message.getReplyTo(),
-                            message.consumeByteCount(),
+                            RawHeaders.reply(message.getReplyTo()),
+                            message.getData().length,
                             () -> raw(message)));
             dispatcher.setPendingLimits(MAX_PENDING_MESSAGES, MAX_PENDING_BYTES);
             dispatcher.subscribe(subject, TAIL_QUEUE_PREFIX + NUID.nextGlobal());
@@ -146,11 +142,6 @@ class NatsMessaging implements Messaging {
                 throw ProblemException.of(ErrorCode.UNAVAILABLE, "The broker refused the subscription: " + refusal);
             }
             return new NatsFeed(shared.share(), dispatcher);
-        } catch (TimeoutException | IllegalStateException closed) {
-            throw NatsBroker.lost();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw NatsBroker.lost();
         }
     }
 
@@ -167,27 +158,26 @@ class NatsMessaging implements Messaging {
     }
 
     private RawMessage raw(Message message) {
-        byte[] headers = message.hasHeaders() ? message.getHeaders().getSerialized() : NOTHING;
-        byte[] payload = message.getData() == null ? NOTHING : message.getData();
-        return new RawMessage(0, clock.instant(), message.getSubject(), headers, payload);
+        byte[] whole = message.getData();
+        int headers = RawHeaders.headerBytes(message.getReplyTo());
+        return new RawMessage(
+                0,
+                clock.instant(),
+                message.getSubject(),
+                Arrays.copyOf(whole, headers),
+                Arrays.copyOfRange(whole, headers, whole.length));
     }
 
-    private JsonNode parse(byte[] reply) {
+    private JsonNode acknowledgement(byte[] reply) {
+        JsonNode ack;
         try {
-            return json.readTree(reply == null ? NOTHING : reply);
-        } catch (IOException notJson) {
-            return MissingNode.getInstance();
+            ack = json.readTree(reply);
+        } catch (IOException malformed) {
+            throw ProblemException.of(ErrorCode.BROKER_ERROR, "The broker's answer cannot be read.");
         }
-    }
-
-    private static boolean isAcknowledgement(JsonNode reply) {
-        return (reply.has("stream") && reply.has("seq")) || reply.path("error").has("err_code");
-    }
-
-    private static ProblemException unanswered() {
-        return ProblemException.of(
-                ErrorCode.BROKER_TIMEOUT,
-                "The broker did not confirm the message within " + PATIENCE.toSeconds()
-                        + " s. It may have been published.");
+        if (ack.hasNonNull("error")) {
+            throw BrokerErrors.problem(ack.get("error"));
+        }
+        return ack;
     }
 }

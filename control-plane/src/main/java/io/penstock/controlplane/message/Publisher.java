@@ -19,6 +19,7 @@ import io.penstock.controlplane.tenancy.Permission;
 import io.penstock.controlplane.web.Durations;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -133,14 +134,14 @@ class Publisher {
     }
 
     private RequestResult ask(String account, Messaging.Outgoing message, Duration timeout) {
-        long began = System.nanoTime();
         Messaging.Answer answer = messaging.request(account, message, timeout);
-        String elapsed = Durations.format((System.nanoTime() - began) / 1_000 * 1_000);
+        String elapsed =
+                Durations.format(answer.elapsed().truncatedTo(ChronoUnit.MICROS).toNanos());
         return switch (answer) {
-            case Messaging.Answer.Replied(RawMessage reply) ->
+            case Messaging.Answer.Replied(Duration _, RawMessage reply) ->
                 new RequestResult("replied", elapsed, Messages.view(reply, Integer.MAX_VALUE));
-            case Messaging.Answer.NoResponders() -> new RequestResult("no_responders", elapsed, null);
-            case Messaging.Answer.TimedOut() -> new RequestResult("timed_out", elapsed, null);
+            case Messaging.Answer.NoResponders _ -> new RequestResult("no_responders", elapsed, null);
+            case Messaging.Answer.TimedOut _ -> new RequestResult("timed_out", elapsed, null);
         };
     }
 

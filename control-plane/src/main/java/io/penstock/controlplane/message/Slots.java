@@ -16,7 +16,7 @@ public class Slots {
         SEARCH("searches", 3, 12),
         EXPORT("exports", 1, 4),
         TAIL("live tails", 4, 24),
-        REQUEST("requests", 8, 128),
+        REQUEST("requests", 4, 32),
         TRANSFER("uploads and downloads", 4, 32);
 
         private final String plural;

@@ -137,7 +137,7 @@ public class TestingBroker implements Broker, Messaging {
 
     @Override
     public Answer request(String account, Outgoing message, Duration timeout) {
-        return new Answer.NoResponders();
+        return new Answer.NoResponders(Duration.ZERO);
     }
 
     @Override
