@@ -162,7 +162,7 @@ test('an upload is stored whole or not at all, and a damaged object does not dow
 
   const meta = await manager.streams.getMessage('OBJ_scans', { last_by_subj: '$O.scans.M.>' });
   const wrongDigest = { ...meta?.json<object>(), digest: `SHA-256=${'A'.repeat(43)}=` };
-  await jetstream(client).publish(meta?.subject ?? '', JSON.stringify(wrongDigest));
+  await jetstream(client, { timeout: 60_000 }).publish(meta?.subject ?? '', JSON.stringify(wrongDigest));
   await expect(program.fetch(path).then((answer) => answer.arrayBuffer())).rejects.toThrow();
   await manager.streams.purge('OBJ_scans', { filter: '$O.scans.C.>' });
   expect(await (await program.fetch(path)).text()).toContain('only 0 of its 2000000 bytes');

@@ -62,7 +62,7 @@ test('upload and download an object', async ({ shop }) => {
   const theirs = await downloaded(page, () => page.getByRole('button', { name: 'Download by client' }).click());
   expect(theirs.equals(content.subarray(0, 200_000))).toBe(true);
   await shop.goto('');
-  await (await jetstreamManager(client)).streams.delete('OBJ_invoices');
+  await (await jetstreamManager(client, { timeout: 60_000 })).streams.delete('OBJ_invoices');
   await client.close();
 });
 

@@ -37,7 +37,8 @@ export const streamDetail = createRoute({
   validateSearch: (search: Record<string, unknown>): StreamSearch => ({
     ...filtersOf(search),
     tab: TABS.find((tab) => tab === search.tab),
-    from: STARTS.find((from) => from === search.from),
+    // The charts keep a time in `from`.
+    ...(search.tab === 'metrics' ? {} : { from: STARTS.find((from) => from === search.from) }),
     seq: sequenceOf(search.seq),
     time:
       typeof search.time === 'string' && Date.parse(search.time) > 0 ? new Date(search.time).toISOString() : undefined,

@@ -5,6 +5,7 @@ import { CheckField, More, TextField } from '../../ui/FormFields';
 import { MediumField, MetadataField, NameField, NodeTagsField, ReplicasField } from '../streams/SharedFields';
 import { CountField, DurationField, SizeField } from '../../ui/TypedFields';
 import { OriginFields, setOrigins } from '../origins/OriginFields';
+import { RegionField } from '../../regions/RegionField';
 
 export type BucketFormApi = UseFormReturnType<BucketForm & Record<string, unknown>>;
 
@@ -49,10 +50,10 @@ export function BucketFields({ form, taken, editing }: { form: BucketFormApi; ta
         <h2>Storage</h2>
         <div>
           <MediumField value={values.storage} onChange={(value) => form.setFieldValue('storage', value)} fixed={editing ? 'Fixed: contents do not move between disk and memory.' : null} />
+          <RegionField value={values.placementCluster} onChange={(value) => form.setFieldValue('placementCluster', value)} editing={Boolean(editing)} error={form.errors.placementCluster} />
           <ReplicasField value={values.replicas} onChange={(value) => form.setFieldValue('replicas', value)} of="bucket" />
           <CheckField checked={values.compress} onChange={(checked) => form.setFieldValue('compress', checked)} text="Compress on disk (s2)" help="Does not change what clients see." />
-          <More title="Placement" open={values.placementCluster !== '' || values.placementTags.length > 0}>
-            <TextField form={form} path="placementCluster" label="Cluster" mono optional help="Empty lets the broker choose." />
+          <More title="Placement" open={values.placementTags.length > 0}>
             <NodeTagsField tags={values.placementTags} onChange={(tags) => form.setFieldValue('placementTags', tags)} />
           </More>
         </div>

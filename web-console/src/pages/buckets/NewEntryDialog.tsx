@@ -1,8 +1,7 @@
 import { useState } from 'react';
 import { api } from '../../api/client';
-import { useRefresh } from '../../api/queries';
+import { useWrite } from '../../api/use-write';
 import { keyProblem, valueProblem } from '../../lib/kv';
-import { useCall } from '../../lib/use-call';
 import { Command } from '../../ui/Copy';
 import { FormDialog } from '../../ui/FormDialog';
 import { LinesField, PlainField } from '../../ui/FormFields';
@@ -19,12 +18,14 @@ interface Props {
 
 /** A key that has no value yet; one that has is edited instead, so that nothing is overwritten unseen. */
 export function NewEntryDialog({ account, bucket, taken, onClose, onDone }: Props) {
-  const refresh = useRefresh();
-  const call = useCall();
   const [key, setKey] = useState('');
   const [value, setValue] = useState('');
   const wrong = keyProblem(key) ?? (taken.includes(key) ? `${key} has a value already. Choose it in the list to change it.` : null);
   const tooLarge = valueProblem(value);
+  const put = useWrite({
+    changes: ['kv-keys', 'kv-bucket', 'kv', 'kv-entry', 'kv-history'],
+    send: () => api.PUT('/v1/accounts/{account}/kv/{bucket}/entries/{key}', { params: { path: { account, bucket, key } }, body: { value, encoding: 'utf8', create_only: true } }),
+  });
   return (
     <FormDialog
       opened
@@ -36,17 +37,16 @@ export function NewEntryDialog({ account, bucket, taken, onClose, onDone }: Prop
       }
       act="Put key"
       blocked={wrong ?? tooLarge}
-      call={call}
-      onSubmit={async () => {
-        const done = await call.run(async () => {
-          await api.PUT('/v1/accounts/{account}/kv/{bucket}/entries/{key}', { params: { path: { account, bucket, key } }, body: { value, encoding: 'utf8', create_only: true } });
-          await refresh('kv-keys', 'kv-bucket', 'kv', 'kv-entry');
-        });
-        if (!done) return;
-        noteDone(`Key ${key} written.`);
-        onDone(key);
-        onClose();
-      }}
+      call={put.call}
+      onSubmit={() =>
+        put.mutate(undefined, {
+          onSuccess: () => {
+            noteDone(`Key ${key} written.`);
+            onDone(key);
+            onClose();
+          },
+        })
+      }
     >
       <PlainField label="Key" mono value={key} onChange={setKey} error={key ? wrong : null} placeholder="limits.daily" help="Dots make a tree." autoFocus />
       <LinesField required label="Value" value={value} onChange={setValue} error={tooLarge} rows={5} help="Text or JSON." />

@@ -5,6 +5,8 @@ import { useId, useState } from 'react';
 import { useQuery } from '../../api/use-query';
 import { api, dryBody, newIdempotencyKey } from '../../api/client';
 import { asApiError } from '../../api/error';
+import { useStreamHealth } from '../../api/health';
+import { StreamCharts } from '../../history/StreamCharts';
 import { useRefresh, useStream } from '../../api/queries';
 import { useCluster } from '../../api/resources';
 import type { Stream } from '../../api/types';
@@ -14,7 +16,7 @@ import { bytes, count, dateTime } from '../../lib/format';
 import { usePrefs } from '../../lib/prefs';
 import { briefConfig, fromStream } from '../../lib/stream-model';
 import { quorum } from '../../lib/quorum';
-import { fullness, keepsWords, streamFinding } from '../../lib/stream-words';
+import { fullness, keepsWords } from '../../lib/stream-words';
 import { useDenied } from '../../frame/permissions';
 import { useHere } from '../../frame/here';
 import { GuardedLink } from '../../frame/GuardedLink';
@@ -47,7 +49,7 @@ import { SharingTab } from './SharingTab';
 import { StreamGauge } from './StreamGauge';
 import { SubjectsTab } from './SubjectsTab';
 
-const TABS = { Messages: undefined, Consumers: 'consumers', Subjects: 'subjects', Schedules: 'schedules', Counters: 'counters', Sharing: 'sharing', Config: 'config', History: 'history' } as const;
+const TABS = { Messages: undefined, Consumers: 'consumers', Metrics: 'metrics', Subjects: 'subjects', Schedules: 'schedules', Counters: 'counters', Sharing: 'sharing', Config: 'config', History: 'history' } as const;
 type TabName = keyof typeof TABS;
 
 export function StreamPage() {
@@ -118,7 +120,7 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
   const [publishing, setPublishing] = useState<Publishing | null>(null);
   const own = stream.subjects[0];
   const noPublish = useDenied('messages:write') ?? (own ? null : 'The stream has no subjects of its own.');
-  const finding = streamFinding(stream);
+  const finding = useStreamHealth(account, stream.name);
   const hidden = { Schedules: !stream.allow_msg_schedules, Counters: !stream.allow_msg_counter } as Partial<Record<TabName, boolean>>;
   const tabs = (Object.keys(TABS) as TabName[]).filter((key) => !hidden[key]);
   const tab = tabs.find((key) => TABS[key] === search.tab) ?? 'Messages';
@@ -138,7 +140,7 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
         title={
           <>
             <span className="mono">{name}</span>
-            {stale ? <StateMark state="stale">Old values</StateMark> : finding.state === 'steady' ? null : <StateMark state={finding.state}>{finding.word}</StateMark>}
+            {stale ? <StateMark state="stale">Old values</StateMark> : !finding || finding.state === 'steady' ? null : <StateMark state={finding.state}>{finding.word}</StateMark>}
           </>
         }
         facts={
@@ -219,6 +221,7 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
       <div role="tabpanel" style={{ paddingBottom: 22 }} id={`${id}-panel`} aria-labelledby={`${id}-${tab}`}>
         {tab === 'Messages' ? <MessagesTab account={account} stream={stream} search={search} onPublish={setPublishing} /> : null}
         {tab === 'Consumers' ? <ConsumersTab account={account} stream={stream} /> : null}
+        {tab === 'Metrics' ? <StreamCharts accountId={account} stream={name} /> : null}
         {tab === 'Subjects' ? <SubjectsTab account={account} stream={stream} /> : null}
         {tab === 'Schedules' ? <SchedulesTab stream={stream} /> : null}
         {tab === 'Counters' ? <CountersTab stream={stream} /> : null}
