@@ -11,19 +11,33 @@ import java.util.stream.IntStream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Leaf links: throughput between two servers of one make, and the memory of idle links. */
+/** Leaf links and gateways: throughput between two servers of one make, and the memory of idle leaf links. */
 @Command(
         name = "edge",
         mixinStandardHelpOptions = true,
-        description = "Cases: throughput (nats bench over a leaf link), idle (memory of 1,000 leaf links).")
+        description = "Cases: throughput (nats bench over a leaf link), gateway (the same between two regions),"
+                + " idle (memory of 1,000 leaf links).")
 final class EdgeCommand implements Callable<Integer> {
     /** @param upwards whether the edge publishes */
     private record Scenario(String name, boolean upwards, int size, int messages) {}
 
-    private static final List<Scenario> SCENARIOS = List.of(
+    private static final List<Scenario> LEAF = List.of(
             new Scenario("leaf edge to hub 128 B", true, 128, 3_000_000),
             new Scenario("leaf hub to edge 128 B", false, 128, 3_000_000),
             new Scenario("leaf edge to hub 1 KiB", true, 1024, 1_000_000));
+
+    private static final List<Scenario> GATEWAY = List.of(
+            new Scenario("gateway 16 B", false, 16, 5_000_000),
+            new Scenario("gateway 128 B", false, 128, 3_000_000),
+            new Scenario("gateway 1 KiB", false, 1024, 1_000_000));
+
+    /**
+     * The configurations of two linked servers.
+     *
+     * @param edge that of the server which dials first
+     * @param opened what the hub logs when messages can flow
+     */
+    private record Link(String hub, String edge, String opened) {}
 
     private static final int WARM_UP_RUNS = 2;
     private static final int IDLE_LINKS = 1000;
@@ -36,9 +50,12 @@ final class EdgeCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
-        List<String> cases = selection.of(List.of("throughput", "idle"), name -> name);
+        List<String> cases = selection.of(List.of("throughput", "gateway", "idle"), name -> name);
         if (cases.contains("throughput")) {
-            throughput();
+            throughput(leafLink(), leafLink(), LEAF);
+        }
+        if (cases.contains("gateway")) {
+            throughput(gatewayLink(), gatewayLink(), GATEWAY);
         }
         if (cases.contains("idle")) {
             int links = selection.scaled(IDLE_LINKS);
@@ -58,17 +75,33 @@ final class EdgeCommand implements Callable<Integer> {
         return "leafnodes { remotes: [{url: \"nats://127.0.0.1:" + port + "\", first_info_timeout: 30s}] }\n";
     }
 
-    private void throughput() throws IOException, InterruptedException {
+    private static String gateway(String name, int port, String others) {
+        return "gateway { name: %s, listen: \"127.0.0.1:%d\", gateways: [%s] }\n".formatted(name, port, others);
+    }
+
+    private static Link leafLink() throws IOException {
+        int port = ServerProcess.freePort();
+        return new Link(listener(port), remote(port), "Leafnode connection created");
+    }
+
+    private static Link gatewayLink() throws IOException {
+        int port = ServerProcess.freePort();
+        String east = "{name: east, url: \"nats://127.0.0.1:" + port + "\"}";
+        return new Link(
+                gateway("east", port, ""),
+                gateway("west", ServerProcess.freePort(), east),
+                "Outbound gateway connection to");
+    }
+
+    private void throughput(Link ours, Link theirs, List<Scenario> scenarios) throws IOException, InterruptedException {
         Report report = new Report();
-        int ourPort = ServerProcess.freePort();
-        int theirPort = ServerProcess.freePort();
-        try (ServerProcess ourHub = ServerProcess.start(servers.executable(Side.OURS), listener(ourPort));
-                ServerProcess theirHub = ServerProcess.start(servers.executable(Side.REFERENCE), listener(theirPort));
-                ServerProcess ourEdge = ServerProcess.start(servers.executable(Side.OURS), remote(ourPort));
-                ServerProcess theirEdge = ServerProcess.start(servers.executable(Side.REFERENCE), remote(theirPort))) {
-            ourHub.awaitLog("Leafnode connection created for account");
-            theirHub.awaitLog("Leafnode connection created");
-            for (Scenario scenario : SCENARIOS) {
+        try (ServerProcess ourHub = ServerProcess.start(servers.executable(Side.OURS), ours.hub());
+                ServerProcess theirHub = ServerProcess.start(servers.executable(Side.REFERENCE), theirs.hub());
+                ServerProcess ourEdge = ServerProcess.start(servers.executable(Side.OURS), ours.edge());
+                ServerProcess theirEdge = ServerProcess.start(servers.executable(Side.REFERENCE), theirs.edge())) {
+            ourHub.awaitLog(ours.opened());
+            theirHub.awaitLog(theirs.opened());
+            for (Scenario scenario : scenarios) {
                 for (int i = 0; i < WARM_UP_RUNS; i++) {
                     run(ourHub, ourEdge, scenario);
                 }

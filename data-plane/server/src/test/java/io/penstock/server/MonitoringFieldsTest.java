@@ -210,7 +210,7 @@ class MonitoringFieldsTest {
     }
 
     /** Paths of all fields with the kind of their value; elements of lists count once. */
-    private static Set<String> fields(JsonNode node) {
+    static Set<String> fields(JsonNode node) {
         Set<String> fields = new TreeSet<>();
         collect("", node, fields);
         fields.removeIf(field -> field.endsWith("rtt STRING"));

@@ -49,6 +49,21 @@ class ReloadTest {
     }
 
     @Test
+    void changesAGatewayButNotItsNameOrAddress() throws Exception {
+        String east = "gateway { name: east, port: 1 }";
+
+        assertThat(between(east, east).changes()).isEmpty();
+        assertThat(between(east, "gateway { name: east, port: 1, gateways: [{name: west, url: \"nats://w\"}] }")
+                        .changes())
+                .containsExactly("gateway");
+        for (String next :
+                new String[] {"gateway { name: west, port: 1 }", "gateway { name: east, port: 2 }", "debug: true"}) {
+            assertThatThrownBy(() -> between(east, next))
+                    .hasMessageStartingWith("config reload not supported for Gateway: old=east at 0.0.0.0:1");
+        }
+    }
+
+    @Test
     void changesMeteringButNotItsAccount() throws Exception {
         String base = "jetstream: true\naccounts { M { jetstream: enabled }, N { jetstream: enabled } }\n";
         String metered = base + "metering { account: M }";

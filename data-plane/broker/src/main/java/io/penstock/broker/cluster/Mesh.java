@@ -511,7 +511,7 @@ public final class Mesh implements ClusterView, ClusterInterest, ClusterLinks {
     @Override
     public void forEachRoute(String account, Consumer<RemoteServer> action) {
         carrying(account, route -> {
-            if (route.session.isOpen()) {
+            if (route.isUnrestricted()) {
                 action.accept(route);
             }
         });

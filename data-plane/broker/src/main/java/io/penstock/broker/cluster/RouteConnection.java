@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -208,6 +209,14 @@ public final class RouteConnection extends SocketConnection implements RemoteSer
     /** Whether the other node understands which cluster behind a leaf link interest and messages come from. */
     boolean knowsLeaves() {
         return remote.leaves().understood();
+    }
+
+    /** Whether it is open and neither side has permissions, so that any message may cross it. */
+    boolean isUnrestricted() {
+        return session.isOpen()
+                && Stream.of(options.permissions(), remote.permissions())
+                        .allMatch(side ->
+                                side.imports().isUnlimited() && side.exports().isUnlimited());
     }
 
     /** Whether messages of this account take this connection. */

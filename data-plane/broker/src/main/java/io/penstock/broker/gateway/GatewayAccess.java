@@ -58,7 +58,8 @@ record GatewayAccess(GatewayOptions options, NodeTls tls, Map<String, NodeTls> r
     /** Null for what is no address; the other addresses of the region are still dialled. */
     private static RouteAddress parse(String hostPort) {
         try {
-            return RouteAddress.parseGateway("nats://" + hostPort);
+            RouteAddress address = RouteAddress.parseGateway("nats://" + hostPort);
+            return address.port() > 65_535 ? null : address;
         } catch (IllegalArgumentException _) {
             return null;
         }

@@ -1,6 +1,7 @@
 package io.penstock.broker.gateway;
 
 import io.netty.channel.Channel;
+import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.concurrent.ScheduledFuture;
 import io.penstock.broker.ClosedReason;
@@ -38,8 +39,9 @@ import org.slf4j.LoggerFactory;
  *
  * <pre>
  *   who was dialled                     who dials
+ *                                   ←   [TLS]
  *   INFO                            →
- *                                   ←   [TLS] CONNECT, INFO, PING
+ *                                   ←   CONNECT, INFO, PING
  *   (secret, names)
  *   PONG, INFO with gossip          →
  *                                   ←   RS+…, INFO that all is told, then messages and changes of interest
@@ -125,7 +127,10 @@ abstract sealed class GatewayConnection extends SocketConnection implements Rout
                 tls = List.of(session.getProtocol(), session.getCipherSuite());
                 then.run();
             } else {
-                fail(ClosedReason.TLS_HANDSHAKE_FAILURE, "TLS gateway handshake error: " + done.cause());
+                Object cause = done.cause() instanceof NotSslRecordException
+                        ? "it speaks without TLS: add gateway.tls there"
+                        : done.cause();
+                fail(ClosedReason.TLS_HANDSHAKE_FAILURE, "TLS gateway handshake error: " + cause);
             }
         });
     }

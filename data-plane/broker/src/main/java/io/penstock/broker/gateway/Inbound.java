@@ -58,11 +58,11 @@ final class Inbound extends GatewayConnection {
     /** @param tls null for a connection in the clear */
     void start(NodeTls tls) {
         attach(Greeting.timeoutMillis(admission, false));
-        say(events.info().withoutGossip());
-        if (tls != null) {
-            // INFO goes in the clear, so it must be past the place where TLS will stand.
-            flush();
-            encrypt(tls.accepting(), () -> {});
+        Runnable introduce = () -> say(events.info().withoutGossip());
+        if (tls == null) {
+            introduce.run();
+        } else {
+            encrypt(tls.accepting(), introduce);
         }
     }
 

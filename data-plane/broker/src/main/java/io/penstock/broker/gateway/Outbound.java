@@ -21,7 +21,6 @@ import io.penstock.broker.transport.Outbox;
 import io.penstock.broker.transport.Transfer;
 import io.penstock.protocol.ParseFailure;
 import java.nio.charset.StandardCharsets;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -31,6 +30,7 @@ import org.slf4j.LoggerFactory;
 final class Outbound extends GatewayConnection {
     private static final Logger LOG = LoggerFactory.getLogger(Outbound.class);
     private static final byte[] PING = "PING\r\n".getBytes(StandardCharsets.US_ASCII);
+    private static final String NO_INFO = "; it sent no INFO, so if it has gateway.tls, add that here too";
     private static final long TICK_MILLIS = 1000;
 
     /** How often the connection looks whether its first interest, or its last message, has left. */
@@ -68,6 +68,9 @@ final class Outbound extends GatewayConnection {
     /** Begins the greeting, and gives its outcome. */
     CompletableFuture<String> start() {
         attach(Greeting.timeoutMillis(context.options(), true));
+        if (target.tls() != null) {
+            encrypt(target.tls().dialling(target.tlsName(), target.address().port()), () -> {});
+        }
         return outcome;
     }
 
@@ -81,15 +84,8 @@ final class Outbound extends GatewayConnection {
                     "it belongs to gateway \"" + ForeignServer.printable(info.region()) + "\"");
         } else if (info.lameDuck() && !events.region(target.region()).isClosing()) {
             fail(ClosedReason.ROUTE_REMOVED, "it is in lame duck mode");
-        } else if (info.tlsRequired() != (target.tls() != null)) {
-            String mismatch = info.tlsRequired()
-                    ? "it requires TLS: add gateway.tls here"
-                    : "it speaks without TLS: add gateway.tls there";
-            fail(ClosedReason.TLS_HANDSHAKE_FAILURE, Objects.requireNonNullElse(info.foreignRefusal(), mismatch));
-        } else if (target.tls() == null) {
-            greet();
         } else {
-            encrypt(target.tls().dialling(target.tlsName(), target.address().port()), this::greet);
+            greet();
         }
     }
 
@@ -229,14 +225,17 @@ final class Outbound extends GatewayConnection {
     /** A failed dial is logged by the dialler, which knows how often it has failed. */
     @Override
     void report(String problem) {
-        if (!outcome.complete(problem) && isOpen()) {
+        boolean silent = remote() == null && target.tls() == null;
+        if (!outcome.complete(silent ? problem + NO_INFO : problem) && isOpen()) {
             LOG.error("{} - {}", label(), problem);
         }
     }
 
     @Override
     public void stopped(ClosedReason reason) {
-        outcome.complete(reason.text());
+        if (!outcome.isDone()) {
+            report(reason.text());
+        }
         flows.close();
         super.stopped(reason);
     }

@@ -6,6 +6,7 @@ import io.penstock.broker.routing.Origin;
 import io.penstock.broker.routing.RemoteServer;
 import io.penstock.broker.tracing.Peer;
 import io.penstock.broker.transport.Lane;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
@@ -13,6 +14,9 @@ import java.util.concurrent.atomic.LongAdder;
  * while this node dials again. Any thread.
  */
 final class Region implements RemoteServer {
+    /** A region that has not answered a PING yet counts as far away. */
+    private static final long UNMEASURED_NANOS = TimeUnit.HOURS.toNanos(1);
+
     private final String name;
     private final LongAdder interest = new LongAdder();
 
@@ -76,7 +80,8 @@ final class Region implements RemoteServer {
     @Override
     public long roundTripNanos() {
         Outbound current = link;
-        return current == null ? Long.MAX_VALUE : current.roundTripNanos();
+        long measured = current == null ? 0 : current.roundTripNanos();
+        return measured == 0 ? UNMEASURED_NANOS : measured;
     }
 
     @Override

@@ -8,6 +8,6 @@ public interface ClusterLinks {
     /** Tells the other nodes what this one says of itself now. */
     void announce();
 
-    /** Gives {@code action} the route to each other node that carries this account. */
+    /** Gives {@code action} the route to each other node that carries this account, unless it has permissions. */
     void forEachRoute(String account, Consumer<RemoteServer> action);
 }

@@ -24,6 +24,7 @@ import java.time.InstantSource;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Function;
 
 /** What monitoring shows of accounts; the same over HTTP and over the system account. Safe from any thread. */
 public final class AccountReports {
@@ -261,18 +262,24 @@ public final class AccountReports {
         }
         node.put("num_subscriptions", account.subscriptionCount());
         TrafficStats leaves = account.leafTraffic();
-        node.set("sent", perLink(traffic.outMessages(), traffic.outBytes(), leaves.outMessages(), leaves.outBytes()));
-        node.set("received", perLink(traffic.inMessages(), traffic.inBytes(), leaves.inMessages(), leaves.inBytes()));
+        TrafficStats gateways = account.gatewayTraffic();
+        TrafficStats all = traffic.plus(leaves).plus(gateways);
+        node.set("sent", perLink(all, leaves, gateways, one -> Json.counters(one.outMessages(), one.outBytes())));
+        node.set("received", perLink(all, leaves, gateways, one -> Json.counters(one.inMessages(), one.inBytes())));
         node.put("slow_consumers", traffic.slowConsumers());
         return node;
     }
 
     // The traffic of routes is not counted by account.
-    private static ObjectNode perLink(long messages, long bytes, long leafMessages, long leafBytes) {
-        ObjectNode node = Json.counters(messages + leafMessages, bytes + leafBytes);
-        node.set("gateways", Json.counters(0, 0));
+    private static ObjectNode perLink(
+            TrafficStats all,
+            TrafficStats leaves,
+            TrafficStats gateways,
+            Function<TrafficStats, ObjectNode> direction) {
+        ObjectNode node = direction.apply(all);
+        node.set("gateways", direction.apply(gateways));
         node.set("routes", Json.counters(0, 0));
-        node.set("leafs", Json.counters(leafMessages, leafBytes));
+        node.set("leafs", direction.apply(leaves));
         return node;
     }
 

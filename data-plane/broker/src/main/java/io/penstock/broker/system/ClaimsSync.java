@@ -4,6 +4,7 @@ import io.penstock.broker.Account;
 import io.penstock.broker.Broker;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.internal.InternalClient;
+import io.penstock.broker.region.GatewaySnapshot;
 import io.penstock.broker.resolver.AccountDirectory;
 import io.penstock.broker.resolver.AccountResolver;
 import io.penstock.broker.resolver.ClaimsException;
@@ -63,13 +64,14 @@ final class ClaimsSync implements ClusterView.Listener {
     }
 
     void start() {
-        if (broker.options().cluster() == null) {
+        if (broker.options().cluster() == null && broker.regions().own() == null) {
             return;
         }
         String self = broker.identity().id();
         var _ = system.subscribe(packSubject(self), null, services.target(question -> pack(question, true), executor));
         var _ = system.subscribe(answersSubject(self), null, services.target(this::receive, executor));
         broker.cluster().addListener(this);
+        broker.regions().addListener(() -> regionNodes().forEach(this::askSoon));
         var _ = executor.scheduleAtFixedRate(this::askAll, REPEAT_SECONDS, REPEAT_SECONDS, TimeUnit.SECONDS);
     }
 
@@ -83,8 +85,12 @@ final class ClaimsSync implements ClusterView.Listener {
 
     @Override
     public void nodeUp(NodeDescription node) {
+        askSoon(node.serverId());
+    }
+
+    private void askSoon(String server) {
         try {
-            executor.execute(() -> ask(node.serverId(), ATTEMPTS));
+            executor.execute(() -> ask(server, ATTEMPTS));
         } catch (RejectedExecutionException _) {
             // The server stops.
             return;
@@ -98,6 +104,15 @@ final class ClaimsSync implements ClusterView.Listener {
 
     private void askAll() {
         broker.cluster().nodes().values().forEach(node -> ask(node.serverId(), 1));
+        regionNodes().forEach(server -> ask(server, 1));
+    }
+
+    /** The server ids of the nodes that this one has dialled in other regions. */
+    private List<String> regionNodes() {
+        return broker.regions().connections(false).stream()
+                .filter(GatewaySnapshot::outbound)
+                .map(GatewaySnapshot::remoteId)
+                .toList();
     }
 
     private void ask(String server, int attempts) {

@@ -105,9 +105,17 @@ final class GatewayReader extends BlockReader {
         return text.isEmpty() ? null : text;
     }
 
+    private static RouteAddress address(String url) {
+        RouteAddress address = RouteAddress.parseGateway(url);
+        if (address.port() == 0 || address.port() > 65_535) {
+            throw new IllegalArgumentException("error parsing gateway url: " + address.port() + " is not a port");
+        }
+        return address;
+    }
+
     private static boolean isAddress(String hostPort) {
         try {
-            return RouteAddress.parseGateway("nats://" + hostPort).port() > 0;
+            return address("nats://" + hostPort).port() > 0;
         } catch (IllegalArgumentException _) {
             return false;
         }
@@ -158,7 +166,7 @@ final class GatewayReader extends BlockReader {
 
     private static List<RouteAddress> urls(ConfigValue value) throws ConfigException {
         try {
-            return Values.texts(value).stream().map(RouteAddress::parseGateway).toList();
+            return Values.texts(value).stream().map(GatewayReader::address).toList();
         } catch (IllegalArgumentException e) {
             throw new ConfigException(value.position(), e.getMessage());
         }

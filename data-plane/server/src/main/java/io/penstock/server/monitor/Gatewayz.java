@@ -60,6 +60,9 @@ final class Gatewayz implements Page {
                         .add(account(name, interest.getOrDefault(name, List.of()), link.id(), wanted));
             }
         }
+        if (!region.isEmpty() && outbound.isEmpty() && regions.own() != null) {
+            page.putNull("outbound_gateways");
+        }
         return page;
     }
 

@@ -235,7 +235,6 @@ class OptionsTest {
         assertThatThrownBy(() -> load("leafnodes { remotes: [ { url: \"ws://h:1\", proxy { url: \"http://p\" } } ] }"))
                 .hasMessageContaining("not available in this version");
         assertThatThrownBy(() -> load("mqtt { port: 1883 }")).hasMessageContaining("MQTT");
-        assertThatThrownBy(() -> load("gateway { name: g }")).hasMessageContaining("gateways");
     }
 
     @Test
