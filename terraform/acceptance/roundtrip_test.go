@@ -178,6 +178,19 @@ resource "penstock_edge_site" "e" {
   account = penstock_account.b.id
   name    = "shop-7"
 }
+resource "penstock_notification_channel" "n" {
+  name    = "off-SUFFIX"
+  type    = "webhook"
+  url     = "http://127.0.0.2:9000/off"
+  enabled = false
+}
+resource "penstock_alert_rule" "full" {
+  account           = penstock_account.a.id
+  name              = "nearly-full"
+  metric            = "stream_bytes"
+  threshold_percent = 80
+  duration          = "5m"
+}
 resource "penstock_service_account" "s" {
   name        = "ci-SUFFIX"
   description = "pipelines"

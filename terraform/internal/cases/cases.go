@@ -178,6 +178,8 @@ var Kinds = []Case{
   overlap = "1h"
 }`, Ignore: []string{"jwt", "keepers", "overlap", "state"}},
 	edgeSite,
+	notificationChannel,
+	alertRule,
 	{Name: "user_revocation", First: `resource "penstock_user_revocation" "x" {
   account = penstock_account.a.id
   public_key = "` + UserKey + `"

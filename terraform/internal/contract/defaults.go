@@ -25,6 +25,10 @@ func (s *Server) defaults(schema string, x *exchange) map[string]any {
 		return map[string]any{"id": fmt.Sprintf("bud_%032x", len(s.calls)), "currency": "USD", "thresholds": []any{float64(50), float64(80), float64(100)}}
 	case "StreamShare":
 		return map[string]any{"external": map[string]any{"api": "$JS.SHARE.x.API", "deliver": "$SHARE.x.DELIVER"}}
+	case "NotificationChannel":
+		return map[string]any{"enabled": true, "confirmed": true}
+	case "AlertRule":
+		return map[string]any{"enabled": true, "operator": "above", "duration": "0s", "findings": []any{}, "channel_ids": []any{}}
 	case "Export":
 		return map[string]any{"token_required": true}
 	}
