@@ -16,6 +16,7 @@ import io.penstock.jetstream.TestingRegions.Client;
 import io.penstock.jetstream.TestingRegions.Region;
 import io.penstock.jetstream.account.MemoryLedger;
 import io.penstock.jetstream.account.Messages;
+import io.penstock.jetstream.host.DroppedPublishes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,30 @@ class RegionsTest {
         assertThat(north.json("t", "two").get("seq").asInt()).isEqualTo(2);
         east.ok("STREAM.DELETE.S", "");
         assertThat(error(north.api("STREAM.INFO.S", ""))).isEqualTo(10059);
+    }
+
+    @Test
+    void aForwardedRequestWaitsUntilItsInboxIsKnown() {
+        west.stream("S", "");
+        east.client.publish("$JS.API.STREAM.INFO.S", "_INBOX.late", new byte[0], new byte[0]);
+        regions.run(SECOND);
+        List<Message> replies = east.subscribe("_INBOX.late");
+        regions.run(SECOND / 10);
+        assertThat(replies).hasSize(1);
+
+        east.client.publish("$JS.API.STREAM.DELETE.S", "_INBOX.never", new byte[0], new byte[0]);
+        regions.run(3 * SECOND);
+        assertThat(error(west.api("STREAM.INFO.S", ""))).isEqualTo(10059);
+    }
+
+    @Test
+    void aRestrictedPublisherIsAnsweredForAStreamOfAnotherRegion() {
+        west.stream("S", "");
+        regions.limit(TestingNode.UNLIMITED.withPlan(false, new Restriction(Restriction.Level.STOP_PUBLISH, "other")));
+        List<Message> replies = east.subscribe("_INBOX.dropped");
+        new DroppedPublishes(eastRegion.hosts).answer("A", "S", "_INBOX.dropped");
+        regions.run(SECOND);
+        assertThat(error(TestingNode.json(replies.getFirst()))).isEqualTo(10002);
     }
 
     @Test
@@ -299,6 +324,8 @@ class RegionsTest {
         }
         regions.run(20 * SECOND);
         assertThat(north.ok("INFO", "").get("storage").asLong()).isBetween(4_500L, 5_000L);
+        fill(east, "E");
+        assertThat(north.ok("INFO", "").get("storage").asLong()).isLessThanOrEqualTo(5_000L);
 
         west.consumer("W", "c", "");
         east.consumer("E", "c", "");

@@ -27,8 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 class RegionsWireTest {
     private static final int EAST_NODES = 3;
 
-    /** The gateway ports of the east's nodes and of the west, then the east's route ports. */
-    private final List<Integer> ports = TestingPorts.free(2 * EAST_NODES + 1);
+    /** The gateway ports of the east's nodes and of the west, then the east's route ports and the west's leaf port. */
+    private final List<Integer> ports = TestingPorts.free(2 * EAST_NODES + 2);
 
     private final List<TestingNode> easts = new ArrayList<>();
 
@@ -49,6 +49,7 @@ class RegionsWireTest {
             start();
             streamsOfEitherRegionWorkFromTheOther();
             bucketsAndBackupsWorkFromTheOtherRegion();
+            anEdgeOfOneRegionExchangesMessagesWithTheOther();
             clientsSeeNoRequestBetweenRegions();
             aMirrorTakesOverFromADeadRegion();
             theReturnShowsAConflictAndKeepsBothCopies();
@@ -59,11 +60,16 @@ class RegionsWireTest {
     private void start() throws Exception {
         for (int i = 0; i < EAST_NODES; i++) {
             String cluster = "cluster { name: east, listen: \"127.0.0.1:%d\", routes: [%s] }\n"
-                    .formatted(ports.get(EAST_NODES + 1 + i), urls(ports.subList(EAST_NODES + 1, ports.size())));
+                    .formatted(ports.get(EAST_NODES + 1 + i), urls(ports.subList(EAST_NODES + 1, ports.size() - 1)));
             easts.add(
                     sites.start(TestingProgram.OURS, "e" + i, configuration("east", "e" + i, ports.get(i)) + cluster));
         }
-        west = sites.start(TestingProgram.OURS, "w", configuration("west", "w", ports.get(EAST_NODES)));
+        west = sites.start(
+                TestingProgram.OURS,
+                "w",
+                configuration("west", "w", ports.get(EAST_NODES))
+                        + "leafnodes { listen: \"127.0.0.1:%d\", authorization { timeout: 30 } }\n"
+                                .formatted(ports.getLast()));
         inEast = connect(easts.getFirst(), "a");
         inWest = connect(west, "a");
         awaitRegions();
@@ -75,6 +81,7 @@ class RegionsWireTest {
                         .configuration(directory.resolve(node).resolve("jwt"))
                         .replace(preload, preload + identities.account() + ": " + identities.accountJwt() + ", ")
                 + """
+                authorization { timeout: 30 }
                 jetstream { store_dir: "@STORE@", domain: all }
                 gateway { name: %s, listen: "127.0.0.1:%d", authorization { timeout: 30 }
                           gateways: [{ name: east, urls: [%s] }, { name: west, urls: [%s] }] }
@@ -166,6 +173,26 @@ class RegionsWireTest {
         JsonNode restored = inEast.require("STREAM.INFO.OBJ_O", "");
         assertThat(restored.at("/cluster/name").asText()).isEqualTo("west");
         assertThat(restored.at("/state/bytes").asLong()).isGreaterThan(content.length);
+    }
+
+    private void anEdgeOfOneRegionExchangesMessagesWithTheOther() throws Exception {
+        TestingNode edge = sites.start(
+                TestingProgram.REFERENCE, "edge", """
+                jetstream { store_dir: "@STORE@", domain: edge }
+                leafnodes { remotes: [{ url: "nats-leaf://127.0.0.1:%d", credentials: "%s" }] }
+                """.formatted(ports.getLast(), identities.credentials("a")));
+        TestingClient atEdge = new TestingClient(sites.connect(edge, Options.builder()));
+        TestingSites.settle(atEdge.nats(), inEast.nats());
+        atEdge.publish("log", 101, 110);
+        inEast.awaitMessages("LOG", 110);
+
+        atEdge.stream("EDGE", "'subjects':['edge']");
+        atEdge.publish("edge", 1, 10);
+        inEast.stream("FROM_EDGE", "'mirror':{'name':'EDGE','external':{'api':'$JS.edge.API'}}");
+        atEdge.stream("FROM_EAST", "'mirror':{'name':'LOG','external':{'api':'$JS.all.API'}}");
+        inEast.awaitMessages("FROM_EDGE", 10);
+        atEdge.awaitMessages("FROM_EAST", 110);
+        edge.close();
     }
 
     private void clientsSeeNoRequestBetweenRegions() throws Exception {

@@ -28,8 +28,7 @@ public final class DroppedPublishes {
         hosts.control().loop().execute(() -> {
             waitingAnswers.decrementAndGet();
             HostedAccount account = hosts.control().enabled(accountName);
-            StreamConfig stream =
-                    account == null ? null : hosts.catalog().streamFor(accountName, Subjects.toUtf8(subject));
+            StreamConfig stream = account == null ? null : streamFor(account, Subjects.toUtf8(subject));
             if (stream != null
                     && !stream.noAck()
                     && account.context().restriction().blocksGrowth()) {
@@ -37,5 +36,10 @@ public final class DroppedPublishes {
                 account.send(reply, null, Headers.NONE, new PubAcks(stream.name(), "").refused(error));
             }
         });
+    }
+
+    private StreamConfig streamFor(HostedAccount account, String subject) {
+        StreamConfig local = hosts.catalog().streamFor(account.name(), subject);
+        return local == null ? account.context().remote().taking(subject) : local;
     }
 }

@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -43,6 +44,11 @@ final class RegionCalls {
     private static final String INBOX = Management.INBOX_PREFIX + "regions.";
     private static final String SEAL = INBOX + "call";
     private static final String QUEUE = "_sys_";
+
+    /** So many calls of an account wait, and so long, until this region knows of their inbox. */
+    private static final int MAX_EARLY_CALLS = 64;
+
+    private static final long INBOX_NANOS = 2_000_000_000L;
 
     /** What a region is asked. */
     record Request(String subject, String reply, byte[] headers, byte[] body, MessageOrigin origin) {
@@ -100,8 +106,11 @@ final class RegionCalls {
         }
         Map<String, InternalClient.InternalSubscription> open =
                 subscriptions.computeIfAbsent(account.name(), _ -> new HashMap<>());
+        AtomicInteger early = new AtomicInteger();
         open.computeIfAbsent(
-                "", _ -> client.subscribe(CALL + Subjects.fromUtf8(own), message -> receive(account, message)));
+                "",
+                _ -> client.subscribe(
+                        CALL + Subjects.fromUtf8(own), message -> receive(account, client, early, message)));
         Stream.concat(Stream.of(own), others.names().stream()).forEach(region -> {
             String prefix = "$JS.region-" + Subjects.fromUtf8(region) + ".API.";
             InternalClient.InternalHandler handler =
@@ -125,8 +134,12 @@ final class RegionCalls {
         List.copyOf(subscriptions.keySet()).forEach(this::unsubscribe);
     }
 
-    /** On the sender's event loop. */
-    private void receive(HostedAccount account, InboundMessage message) {
+    /**
+     * On the sender's event loop.
+     *
+     * @param early the account's calls that wait for their inbox
+     */
+    private void receive(HostedAccount account, InternalClient client, AtomicInteger early, InboundMessage message) {
         if (!SEAL.equals(message.reply())) {
             return;
         }
@@ -147,9 +160,31 @@ final class RegionCalls {
             control.execute(() -> account.requests().answer(call));
         } else if (ApiSubjects.asksForMessages(call.subject())) {
             toLeader(call);
+        } else if (call.reply() == null || client.hasInterest(call.reply())) {
+            account.requests().submit(call);
+        } else if (early.incrementAndGet() <= MAX_EARLY_CALLS) {
+            control.execute(() -> awaitInbox(client, call, early));
         } else {
+            early.decrementAndGet();
             account.requests().submit(call);
         }
+    }
+
+    /** The client's node announces its inbox and another node forwards its request, so the request can arrive first. */
+    private void awaitInbox(InternalClient client, ApiCall call, AtomicInteger early) {
+        CompletableFuture<Void> ready = new CompletableFuture<>();
+        GroupLoop.Timer timeout = control.loop().schedule(INBOX_NANOS, () -> ready.complete(null));
+        InternalClient.InternalSubscription watch = client.watchInterest(call.reply(), present -> {
+            if (present) {
+                ready.complete(null);
+            }
+        });
+        var _ = ready.thenRun(() -> control.execute(() -> {
+            timeout.cancel();
+            watch.close();
+            early.decrementAndGet();
+            call.account().requests().submit(call);
+        }));
     }
 
     private void toLeader(ApiCall call) {
