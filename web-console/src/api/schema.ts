@@ -6977,7 +6977,7 @@ export interface components {
              */
             data_bytes?: number;
             /** @description Empty: all. */
-            connection_types?: ("STANDARD" | "WEBSOCKET" | "LEAFNODE" | "LEAFNODE_WS" | "MQTT" | "IN_PROCESS")[];
+            connection_types?: ("STANDARD" | "WEBSOCKET" | "LEAFNODE" | "MQTT" | "IN_PROCESS")[];
             /** @description Empty: from anywhere. */
             source_cidrs?: string[];
             bearer?: boolean;
