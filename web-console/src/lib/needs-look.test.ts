@@ -4,7 +4,6 @@ import { overviewOf } from '../../testing/history-routes';
 import { needsLook } from './needs-look';
 
 const NOW = Date.parse('2026-11-30T09:00:00Z');
-const nothing = { account: undefined, overview: undefined, users: [] };
 
 it('lists each problem of a stream apart, and what is broken first', () => {
   const overview = overviewOf(freightState(() => NOW));
@@ -28,20 +27,9 @@ it('lists each problem of a stream apart, and what is broken first', () => {
   ];
   const health = { state: 'fault', reason: 'nobody_pulling', message: 'Nobody is pulling' } as const;
   overview.consumers_needing_look = [{ ...consumer, lag_messages: '50006', lag_seconds: 1080, health }];
-  expect(needsLook({ ...nothing, overview }, NOW).map((look) => [look.word, look.more])).toEqual([
+  expect(needsLook({ account: undefined, overview }).map((look) => [look.word, look.more])).toEqual([
     ['Nobody is pulling', '50,006 messages, 18 min behind'],
     ['No replica to spare', 'c is gone'],
     ['90% full', '9 of 10 messages'],
   ]);
-});
-
-it('tells of a credential that ends only while it is used', () => {
-  const [user] = freightState(() => NOW).users;
-  if (!user) throw new Error('the seed has users');
-  const ends = { ...user, state: 'active' as const, expires_at: new Date(NOW + 2 * 86_400_000).toISOString() };
-  const used = new Date(NOW - 60_000).toISOString();
-  const words = (last: string | null) => needsLook({ ...nothing, users: [{ ...ends, last_connected_at: last }] }, NOW).map((look) => look.word);
-  expect(words(used)).toEqual(['Credential ends soon']);
-  expect(words(new Date(NOW - 30 * 86_400_000).toISOString())).toEqual([]);
-  expect(words(null)).toEqual([]);
 });

@@ -1,7 +1,7 @@
 import type { AccountOverview, ConsumerSummary, Health, StreamSummary } from '../api/health';
-import type { Account, User } from '../api/types';
+import type { Account } from '../api/types';
 import { jetStream } from './account-words';
-import { bytes, count, fromNow, plural, share } from './format';
+import { bytes, count, plural, share } from './format';
 import { lagWords } from './lag';
 import { quorum } from './quorum';
 
@@ -11,16 +11,13 @@ export interface Look {
   word: string;
   name: string;
   more: string;
-  to: { page: 'stream'; stream: string } | { page: 'consumer'; stream: string; consumer: string } | { page: 'credentials' } | { page: 'settings' };
+  to: { page: 'stream'; stream: string } | { page: 'consumer'; stream: string; consumer: string } | { page: 'settings' };
 }
 
 interface Known {
   account: Account | undefined;
   overview: AccountOverview | undefined;
-  users: readonly User[];
 }
-
-const WEEK = 7 * 86_400_000;
 
 const stateOf = (health: Health) => (health.state === 'fault' ? 'fault' : 'watch');
 
@@ -60,16 +57,6 @@ function ofConsumer(consumer: ConsumerSummary): Look {
   };
 }
 
-function ofUser(user: User, now: number): Look[] {
-  // Whoever is not connected any more needs no new credential.
-  if (user.state === 'revoked' || !user.expires_at || !user.last_connected_at) return [];
-  const left = Date.parse(user.expires_at) - now;
-  if (left > WEEK || now - Date.parse(user.last_connected_at) > WEEK) return [];
-  return left <= 0
-    ? [{ state: 'fault', word: 'Credential ended', name: user.name, more: fromNow(user.expires_at, now), to: { page: 'credentials' } }]
-    : [{ state: 'watch', word: 'Credential ends soon', name: user.name, more: fromNow(user.expires_at, now), to: { page: 'credentials' } }];
-}
-
 function ofLimits(account: Account | undefined): Look[] {
   if (!account?.usage) return [];
   const { usage, limits } = account;
@@ -89,9 +76,9 @@ function ofLimits(account: Account | undefined): Look[] {
 }
 
 /** What needs a look, worst first; empty when all is well. */
-export function needsLook({ account, overview, users }: Known, now: number): Look[] {
+export function needsLook({ account, overview }: Known): Look[] {
   const streams = overview?.streams_with_problems ?? [];
   const consumers = overview?.consumers_needing_look ?? [];
-  const found = [...streams.flatMap(ofStream), ...consumers.map(ofConsumer), ...users.flatMap((user) => ofUser(user, now)), ...ofLimits(account)];
+  const found = [...streams.flatMap(ofStream), ...consumers.map(ofConsumer), ...ofLimits(account)];
   return found.sort((a, b) => (a.state === b.state ? a.name.localeCompare(b.name) : a.state === 'fault' ? -1 : 1));
 }

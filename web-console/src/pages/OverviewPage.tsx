@@ -1,5 +1,6 @@
 import { IconPlus } from '@tabler/icons-react';
 import { Link, useParams } from '@tanstack/react-router';
+import { AdvisorSummary } from '../advisor/AdvisorSummary';
 import { useHasBilling } from '../api/billing';
 import { asApiError } from '../api/error';
 import { useOverview } from '../api/health';
@@ -136,6 +137,7 @@ export function OverviewPage() {
       <div className="columns">
         <div>
           <NeedsLook id={id} account={data} overview={overview} />
+          <AdvisorSummary accountId={id} />
           <Traffic id={id} account={data} />
           {mayAudit ? (
             <Section

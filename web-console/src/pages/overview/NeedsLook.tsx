@@ -1,11 +1,8 @@
 import { Link } from '@tanstack/react-router';
-import { useMemo } from 'react';
-import { useUsers } from '../../api/queries';
 import type { AccountOverview } from '../../api/health';
 import type { Account } from '../../api/types';
 import { count } from '../../lib/format';
 import { type Look, needsLook } from '../../lib/needs-look';
-import { useNow } from '../../lib/use-now';
 import { type Column, DataTable } from '../../ui/DataTable';
 import { Section } from '../../ui/Page';
 import { StateMark } from '../../ui/StateMark';
@@ -22,15 +19,12 @@ function Where({ account, look }: { account: string; look: Look }) {
       </Link>
     );
   }
-  if (to.page === 'credentials') return <Link className="resource" to="/accounts/$account/credentials" params={{ account }}>{look.name}</Link>;
   return <Link to="/accounts/$account/settings" params={{ account }}>{look.name}</Link>;
 }
 
 /** Open trouble of the account, worst first; nothing at all while all is well. */
 export function NeedsLook({ id, account, overview }: { id: string; account: Account | undefined; overview: AccountOverview | undefined }) {
-  const users = useUsers(id);
-  const now = useNow(10_000);
-  const found = useMemo(() => needsLook({ account, overview, users: users.data?.data ?? [] }, now), [account, overview, users.data, now]);
+  const found = needsLook({ account, overview });
   if (found.length === 0) return null;
   const consumers = overview?.consumers_needing_look_count ?? 0;
   const unlisted = overview ? overview.streams_with_problems_count + consumers - overview.streams_with_problems.length - (overview.consumers_needing_look?.length ?? 0) : 0;

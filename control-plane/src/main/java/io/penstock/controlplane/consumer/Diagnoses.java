@@ -3,7 +3,7 @@ package io.penstock.controlplane.consumer;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.penstock.controlplane.broker.Statuses;
+import io.penstock.controlplane.broker.StatusViews;
 import io.penstock.controlplane.sample.ConsumerHealth;
 import io.penstock.controlplane.sample.ConsumerSample;
 import io.penstock.controlplane.sample.SampleReader;
@@ -17,13 +17,11 @@ import java.util.stream.Collectors;
 /** Adds status, lag and health to consumers in the API's form. */
 @ApplicationScoped
 class Diagnoses {
-    private final Statuses statuses;
     private final SampleReader reader;
     private final ObjectMapper json;
     private final Clock clock;
 
-    Diagnoses(Statuses statuses, SampleReader reader, ObjectMapper json, Clock clock) {
-        this.statuses = statuses;
+    Diagnoses(SampleReader reader, ObjectMapper json, Clock clock) {
         this.reader = reader;
         this.json = json;
         this.clock = clock;
@@ -36,14 +34,9 @@ class Diagnoses {
         List<JsonNode> shown = infos.stream()
                 .filter(info -> byName.containsKey(info.path("name").asText()))
                 .toList();
-        Statuses.addTo(
-                rows,
-                row -> statuses.consumer(
-                        account,
-                        row.path("stream_name").asText(),
-                        row.path("name").asText()));
         for (ConsumerSample consumer : reader.consumers(account, shown)) {
             ObjectNode row = byName.get(consumer.name());
+            row.set("status", consumer.status().isMissingNode() ? null : StatusViews.consumer(consumer.status()));
             row.put("lag_messages", Long.toString(consumer.lagMessages()));
             row.put("lag_seconds", consumer.lag().map(Snapshots::seconds).orElse(null));
             row.set("health", json.valueToTree(ConsumerHealth.of(consumer, clock.instant())));

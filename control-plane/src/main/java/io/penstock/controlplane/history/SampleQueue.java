@@ -12,7 +12,9 @@ import java.util.Optional;
 @ApplicationScoped
 class SampleQueue {
     /** An account that a dead process had taken comes back after this time. */
-    private static final Duration LEASE = Duration.ofMinutes(2);
+    private static final Duration LEASE = Duration.ofSeconds(30);
+
+    private static final Duration LARGE_LEASE = Duration.ofMinutes(2);
 
     private final EntityManager database;
     private final Tenancy tenancy;
@@ -44,16 +46,16 @@ class SampleQueue {
 
     /** The account that has waited longest among the large ones, or among the others. */
     Optional<Task> take(boolean large, Instant now) {
-        return lease("large = ?3 and next_at <= ?1", large, now);
+        return lease("large = ?3 and next_at <= ?1", large, now, large ? LARGE_LEASE : LEASE);
     }
 
     /** This account, whether it is due or not; empty while another worker has it. */
     Optional<Task> take(String accountId, Instant now) {
-        return lease("account_id = ?3", accountId, now);
+        return lease("account_id = ?3", accountId, now, LARGE_LEASE);
     }
 
-    private Optional<Task> lease(String condition, Object value, Instant now) {
-        Instant until = now.plus(LEASE);
+    private Optional<Task> lease(String condition, Object value, Instant now, Duration length) {
+        Instant until = now.plus(length);
         List<?> rows = tenancy.worker(() -> database.createNativeQuery(
                         "update sample_task t set leased_until = ?2, woken = false, quiet_until = null from"
                                 + " (select account_id, quiet_until from sample_task where leased_until <= ?1 and "

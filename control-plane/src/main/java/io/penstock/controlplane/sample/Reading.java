@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -26,6 +27,9 @@ final class Reading {
 
     /** Requests are sent in batches of this size, so that each batch ends well within {@link Parallel}'s limit. */
     private static final int BATCH = 64;
+
+    /** Lists end when their text has reached this size, since configurations can be long. */
+    static final long MOST_LISTED_CHARACTERS = 32L << 20;
 
     private static final JsonNode UNKNOWN = MissingNode.getInstance();
 
@@ -39,6 +43,7 @@ final class Reading {
     private final SampleBounds bounds;
     private final InstantSource clock;
     private final Instant deadline;
+    private final AtomicLong listedCharacters = new AtomicLong();
 
     /** Consumers of a stream often wait at the same message. */
     private final Map<String, Optional<Instant>> messageTimes = new ConcurrentHashMap<>();
@@ -111,7 +116,7 @@ final class Reading {
         }
         List<Rows> lists = inParallel(shares, share -> {
             String api = "CONSUMER.LIST." + share.stream();
-            return pages(api, "consumers", ask(api, offset(0)), share.most());
+            return pages(api, "consumers", page(api, 0), share.most());
         });
         for (int i = 0; i < shares.size(); i++) {
             found.put(shares.get(i).stream(), lists.get(i));
@@ -192,7 +197,8 @@ final class Reading {
         long total = first.path("total").asLong();
         boolean whole = true;
         int offset = 0;
-        for (JsonNode page = first; !page.isMissingNode(); page = ask(api, offset(offset))) {
+        for (JsonNode page = first; !page.isMissingNode(); page = page(api, offset)) {
+            listedCharacters.addAndGet(characters(page));
             page.path(field).forEach(rows::add);
             whole &= page.path("missing").isEmpty()
                     && page.path("missing_regions").isEmpty();
@@ -205,6 +211,21 @@ final class Reading {
             }
         }
         return new Rows(distinct(rows, most), total, false);
+    }
+
+    private JsonNode page(String api, int offset) {
+        return listedCharacters.get() < MOST_LISTED_CHARACTERS ? ask(api, offset(offset)) : UNKNOWN;
+    }
+
+    private static long characters(JsonNode node) {
+        long sum = node.isTextual() ? node.textValue().length() : 1;
+        for (Map.Entry<String, JsonNode> field : node.properties()) {
+            sum += field.getKey().length();
+        }
+        for (JsonNode child : node) {
+            sum += characters(child);
+        }
+        return sum;
     }
 
     /** A row comes twice when another is added before it between two pages, or when two regions have its name. */

@@ -82,6 +82,18 @@ class ReadingTest {
     }
 
     @Test
+    void aListOfLongConfigurationsEndsAtItsSize() {
+        String description = "x".repeat((int) (Reading.MOST_LISTED_CHARACTERS / PAGE));
+        JetStreamCalls calls = (_, body) ->
+                page("streams", body, 600, i -> Infos.streamInfo("S" + i, "{}").put("description", description));
+
+        Reading.Rows listed = new Reading(calls, SampleBounds.FULL, InstantSource.fixed(START)).streamInfos();
+
+        assertThat(listed.complete()).isFalse();
+        assertThat(listed.rows()).hasSize(PAGE);
+    }
+
+    @Test
     void aRefusedListOfConsumersIsNotAnEmptyOne() {
         JetStreamCalls streams = account(1, _ -> 3);
         JetStreamCalls refusing = (api, body) -> {
