@@ -116,6 +116,7 @@ public final class Main implements Callable<Integer> {
             names = {"-h", "--help"},
             usageHelp = true,
             description = "Show this text.")
+    @SuppressWarnings("UnusedVariable") // picocli reads it.
     private boolean help;
 
     public static void main(String[] args) {

@@ -12,7 +12,7 @@ public final class Amounts {
         int power = (63 - Long.numberOfLeadingZeros(Math.max(1, bytes))) / 10;
         return power == 0
                 ? bytes + " B"
-                : String.format(Locale.ROOT, "%.1f %s", bytes / (double) (1L << 10 * power), UNITS[power - 1]);
+                : String.format(Locale.ROOT, "%.1f %s", bytes / (double) (1L << (10 * power)), UNITS[power - 1]);
     }
 
     /** @param noun in the singular */
