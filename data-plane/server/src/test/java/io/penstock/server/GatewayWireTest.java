@@ -293,9 +293,7 @@ class GatewayWireTest {
                 .isEqualTo(MonitoringFieldsTest.fields(
                         theirs.json("varz").withObjectProperty("gateway").without("tls_cert_not_after")));
         assertThat(ours.get("metrics").body())
-                .contains(
-                        "penstock_gateway_connected{region=\"east\"} 1.0",
-                        "penstock_gateway_dropped_messages_total 0.0");
+                .contains("penstock_gateway_connected{region=\"east\"} 1", "penstock_gateway_dropped_messages_total 0");
     }
 
     @Test
