@@ -82,6 +82,14 @@ export function useCollect() {
   });
 }
 
+export function useStopCollecting(site: string) {
+  return useWrite({
+    changes: CHANGES,
+    send: (name: string) =>
+      api.DELETE('/v1/edge-sites/{site}/edge-streams/{edge_stream}', { params: { path: { site, edge_stream: name } } }),
+  });
+}
+
 /** Gives the text of a new .creds file; the site's earlier credentials end after the overlap. */
 export function useIssueForSite() {
   return useWrite({

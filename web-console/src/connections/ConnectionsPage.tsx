@@ -19,7 +19,7 @@ export function ConnectionsPage() {
       <PageHead
         tab="Connections"
         title="Connections"
-        facts={total === undefined ? null : <span>{plural(total, 'connection')} on all nodes</span>}
+        facts={total === undefined ? null : <span>{plural(total, 'connection')} on all nodes, leaf nodes included</span>}
       />
       <PageTabs
         label="Connections"

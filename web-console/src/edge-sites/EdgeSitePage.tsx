@@ -1,24 +1,23 @@
 import { Menu } from '@mantine/core';
 import { Link, useParams } from '@tanstack/react-router';
 import { useState } from 'react';
-import { type EdgeCollection, type EdgeSite, type EdgeSiteStatus, useEdgeSite, useEdgeSiteStatus } from '../api/edge-sites';
+import { type EdgeSite, type EdgeSiteStatus, useEdgeSite, useEdgeSiteStatus } from '../api/edge-sites';
 import { MissingNodes } from '../connections/parts';
 import { roundTrip } from '../connections/words';
 import { useDenied } from '../frame/permissions';
 import { bytes, count } from '../lib/format';
-import { lagWords, originFinding } from '../lib/origin-words';
 import { Ago } from '../ui/Ago';
 import { Button } from '../ui/Button';
-import { type Column, DataTable } from '../ui/DataTable';
 import { Listing } from '../ui/Listing';
 import { MoreActions } from '../ui/MoreActions';
 import { PageHead, Section } from '../ui/Page';
 import { StateMark } from '../ui/StateMark';
 import { Note } from '../ui/states';
 import { CopyTerraform } from '../ui/Terraform';
+import { Collections } from './Collections';
 import { CollectDialog, DeleteDialog, IssueDialog, RenameDialog } from './SiteDialogs';
 import { SiteSetup } from './SiteFiles';
-import { collectionAdvice, siteFinding } from './words';
+import { siteFinding } from './words';
 
 interface Shown {
   site: EdgeSite;
@@ -125,7 +124,7 @@ function LinkFacts({ site, status }: Shown) {
   const [link] = status.links;
   const account = site.account_id;
   return (
-    <dl className="pairs even">
+    <dl className="pairs">
       {link ? (
         <>
           <dt>Connected</dt>
@@ -161,53 +160,5 @@ function LinkFacts({ site, status }: Shown) {
       <dt>Credential ends</dt>
       <dd>{site.credential_expires_at ? <Ago time={site.credential_expires_at} /> : 'There is no valid one.'}</dd>
     </dl>
-  );
-}
-
-function Collections({ site, status }: Shown) {
-  if (status.collections === null) return <p className="ink2">The account’s streams could not be read.</p>;
-  if (status.collections.length === 0) return <p className="ink2">No stream here copies a stream of this site.</p>;
-  const columns: Column<EdgeCollection>[] = [
-    { id: 'edge', header: 'At the edge', cellClassName: 'mono break', cell: (row) => row.edge_stream },
-    {
-      id: 'stream',
-      header: 'Here',
-      cellClassName: 'break',
-      cell: ({ stream }) => (
-        <Link className="resource" to="/accounts/$account/streams/$stream" params={{ account: site.account_id, stream }}>
-          {stream}
-        </Link>
-      ),
-    },
-    {
-      id: 'state',
-      header: 'State',
-      cellClassName: 'event-reason',
-      cell: (row) => {
-        const { state, word } = row.status ? originFinding(row.status) : { state: 'stale' as const, word: 'Unknown' };
-        const advice = collectionAdvice(row, status.state === 'connected');
-        return (
-          <span className="two-lines">
-            <StateMark state={state}>{word}</StateMark>
-            {advice ? <span className="small ink2">{advice}</span> : null}
-          </span>
-        );
-      },
-    },
-    { id: 'lag', header: 'Lag', className: 'num', cell: (row) => (row.status ? lagWords(row.status) : '–') },
-    {
-      id: 'sequence',
-      header: 'Copied up to',
-      className: 'num from-desk',
-      cell: (row) => (row.status ? count(row.status.last_seq) : '–'),
-    },
-  ];
-  return (
-    <DataTable
-      caption="Collected streams"
-      columns={columns}
-      rows={status.collections}
-      rowId={(row) => `${row.stream}/${row.edge_stream}`}
-    />
   );
 }

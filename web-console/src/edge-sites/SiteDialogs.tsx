@@ -7,6 +7,7 @@ import {
   useCollect,
   useDeleteEdgeSite,
   useIssueForSite,
+  useStopCollecting,
 } from '../api/edge-sites';
 import { useDenied } from '../frame/permissions';
 import { count } from '../lib/format';
@@ -46,6 +47,26 @@ export function CollectDialog({ site, onClose }: Props) {
       }
     >
       <CollectFields form={form} onChange={setForm} />
+    </FormDialog>
+  );
+}
+
+export function StopDialog({ site, name, onClose }: Props & { name: string }) {
+  const stop = useStopCollecting(site.id);
+  return (
+    <FormDialog
+      opened
+      danger
+      onClose={onClose}
+      title={<span className="break">Stop collecting {name}</span>}
+      act="Stop collecting"
+      call={stop.call}
+      onSubmit={() => stop.mutate(name, { onSuccess: onClose })}
+    >
+      <p>
+        The streams here lose this source and keep their messages; a mirror stays as it is. With the site’s next
+        configuration, the stream’s subjects cross the link.
+      </p>
     </FormDialog>
   );
 }

@@ -69,6 +69,12 @@ class EdgeSitesTest extends ApiTest {
         String stream = tenant.accountPath() + "/streams/SALES";
         assertThat(api.get(stream).body().findValuesAsText("api")).containsExactly("$JS.shop.API");
 
+        api.post(path + "/actions/collect", Map.of("edge_stream", "OOPS", "subjects", List.of("x"), "stream", "SALES"));
+        assertThat(api.delete(path + "/edge-streams/OOPS").status()).isEqualTo(204);
+        assertThat(api.get(stream).raw().body() + api.get(path).raw().body())
+                .contains("TILL")
+                .doesNotContain("OOPS");
+
         TestingNodeQuestions nodes = bean(TestingNodeQuestions.class);
         assertThat(api.get(path + "/status").text("state")).isEqualTo("never_connected");
         for (String link : List.of("n-1", "n-2")) {

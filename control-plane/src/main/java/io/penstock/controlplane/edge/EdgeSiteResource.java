@@ -39,6 +39,7 @@ import jakarta.ws.rs.core.Response;
 import jakarta.ws.rs.core.UriInfo;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 
 /** Edge sites. A site's credential is issued and rotated like any other, for the user in {@code user_id}. */
@@ -232,6 +233,30 @@ public class EdgeSiteResource {
     }
 
     @DELETE
+    @Requires(Permission.STREAMS_WRITE)
+    @Path("/edge-sites/{site}/edge-streams/{edge_stream}")
+    public Response stopCollecting(
+            @PathParam("site") String id,
+            @PathParam("edge_stream") String name,
+            @QueryParam("dry_run") boolean dryRun) {
+        EdgeSiteEntity site = on(id, scope -> sites.get(scope, id));
+        long streams = sources.remove(site.accountId, SiteFiles.apiPrefix(site.domain), name::equals, dryRun);
+        if (streams == 0
+                && EdgeStream.read(site.edgeStreams).stream()
+                        .noneMatch(one -> one.name().equals(name))) {
+            throw ProblemException.notFound();
+        }
+        return commands.delete(id, dryRun, scope -> {
+            EdgeSiteEntity now = sites.get(scope, id);
+            List<EdgeStream> kept = EdgeStream.read(now.edgeStreams).stream()
+                    .filter(one -> !one.name().equals(name))
+                    .toList();
+            return sites.update(scope, now, new EdgeSitePatch(null, null, kept), false)
+                    .affecting(Map.of("streams", streams));
+        });
+    }
+
+    @DELETE
     @Requires(Permission.CREDENTIALS_WRITE)
     @Path("/edge-sites/{site}")
     public Response delete(
@@ -251,7 +276,7 @@ public class EdgeSiteResource {
         }
         int revoked = users.revoke(site.accountId(), site.userId());
         if (removeSources) {
-            sources.removeAll(site.accountId(), site.apiPrefix());
+            sources.remove(site.accountId(), site.apiPrefix(), _ -> true, false);
         }
         on(id, scope -> {
             sites.delete(scope, id, revoked);

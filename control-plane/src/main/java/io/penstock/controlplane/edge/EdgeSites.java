@@ -112,7 +112,7 @@ class EdgeSites {
             throw ProblemException.of(ErrorCode.STATE_CONFLICT, "An account has at most " + MAX_SITES + " edge sites.");
         }
         Entitlement plan = pool.room(scope).entitlement();
-        long allowed = plan.limits().get(Limit.LEAF_NODES);
+        long allowed = Amounts.fromWire(plan.limits()).get(Limit.LEAF_NODES);
         String remedy = allowed > used
                 ? "Raise the limit in the account's settings"
                         + (allowed == Amounts.UNLIMITED ? "" : " (your plan allows " + allowed + ")")

@@ -93,14 +93,23 @@ class SiteLinks {
                                         .toList(),
                                 own.isEmpty() ? null : own.getFirst().text("domain"),
                                 history,
-                                happened.stream()
-                                        .filter(row -> !row.text("type").endsWith("disconnect"))
-                                        .findFirst()
-                                        .map(row -> ConnectionViews.event(row, owners)),
+                                lastRefusal(happened, history).map(row -> ConnectionViews.event(row, owners)),
                                 open.missing()));
             }
             return seen;
         });
+    }
+
+    /** Only a refusal of a leaf connection since the last link began explains why there is none. */
+    private static Optional<Row> lastRefusal(List<Row> events, LinkHistory history) {
+        Instant since = history.links().isEmpty()
+                ? Instant.MIN
+                : history.links().getLast().started();
+        return events.stream()
+                .filter(row ->
+                        row.text("kind").equals("leaf") && !row.text("type").endsWith("disconnect"))
+                .filter(row -> !time(row, "last_at").isBefore(since))
+                .findFirst();
     }
 
     private static Map<String, List<Row>> byUser(List<Row> rows, UserKeys.Owners owners) {

@@ -12,6 +12,7 @@ import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Finds, adds and removes the sources that reach another JetStream by an API prefix, under the caller's rights. */
@@ -76,16 +77,28 @@ public class ExternalSources {
         }
     }
 
-    /** Takes the sources with this prefix from all streams, which keep their messages. Mirrors stay as they are. */
-    public void removeAll(String account, String prefix) {
-        for (StreamAccess.Found listed : copying(account, Set.of(prefix))) {
-            StreamAccess.Found current = access.find(account, listed.name(), Permission.STREAMS_WRITE);
-            ObjectNode config = configOf(current);
-            if (config.has("sources")) {
-                config.withArrayProperty("sources").removeIf(source -> hasPrefix(source, prefix));
+    /**
+     * Takes sources with this prefix from all streams, which keep their messages. Mirrors stay as they are.
+     *
+     * @param origins selects by the origin's name
+     * @return the number of streams that had such a source
+     */
+    public long remove(String account, String prefix, Predicate<String> origins, boolean dryRun) {
+        Predicate<JsonNode> going = source ->
+                hasPrefix(source, prefix) && origins.test(source.path("name").asText());
+        List<StreamAccess.Found> changed = copying(account, Set.of(prefix)).stream()
+                .filter(found ->
+                        found.info().at("/config/sources").valueStream().anyMatch(going))
+                .toList();
+        if (!dryRun) {
+            for (StreamAccess.Found listed : changed) {
+                StreamAccess.Found current = access.find(account, listed.name(), Permission.STREAMS_WRITE);
+                ObjectNode config = configOf(current);
+                config.withArrayProperty("sources").removeIf(going);
                 streams.update(current, StreamKind.STREAM, config);
             }
         }
+        return changed.size();
     }
 
     private static ObjectNode configOf(StreamAccess.Found found) {

@@ -18,11 +18,15 @@ public class LinkSeeds implements MatrixSeeds {
                 .select(TestingNodeQuestions.class)
                 .get()
                 .connect(owner.account(), TestingNodeQuestions.CONNECTION, "client", "U", "app");
+        Map<String, Object> till = Map.of("name", "TILL", "subjects", List.of("till.>"));
+        ids.put("edge_stream", "TILL");
         ids.put("connection", TestingNodeQuestions.CONNECTION);
         ids.put(
                 "site",
                 owner.api()
-                        .post(owner.accountPath() + "/edge-sites", Map.of("name", "Shop"))
+                        .post(
+                                owner.accountPath() + "/edge-sites",
+                                Map.of("name", "Shop", "edge_streams", List.of(till)))
                         .text("id"));
     }
 

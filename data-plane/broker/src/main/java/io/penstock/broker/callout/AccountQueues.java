@@ -7,17 +7,17 @@ import java.util.Queue;
 import java.util.concurrent.Executor;
 
 /** Runs the tasks of accounts in turns, so a task waits for at most one task of each other account. Thread-safe. */
-final class AccountQueues {
+public final class AccountQueues {
     private final Executor threads;
 
     /** The accounts with tasks, in the order of their turns. Guarded by this. */
     private final LinkedHashMap<String, Queue<Runnable>> waiting = new LinkedHashMap<>();
 
-    AccountQueues(Executor threads) {
+    public AccountQueues(Executor threads) {
         this.threads = threads;
     }
 
-    void execute(String account, Runnable task) {
+    public void execute(String account, Runnable task) {
         synchronized (this) {
             waiting.computeIfAbsent(account, _ -> new ArrayDeque<>()).add(task);
         }

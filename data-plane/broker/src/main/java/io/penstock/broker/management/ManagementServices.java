@@ -7,6 +7,7 @@ import io.penstock.broker.Connection;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.Management;
 import io.penstock.broker.RoutedMessage;
+import io.penstock.broker.callout.AccountQueues;
 import io.penstock.broker.internal.InternalClient;
 import io.penstock.broker.resolver.AccountDirectory;
 import io.penstock.broker.resolver.LoadedAccount;
@@ -15,9 +16,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Carries a management connection's question {@code $SYS.REQ.MANAGE.<operation>} to all nodes and their answers back.
  * Both travel in the system account, so a node answers even if it has never loaded the account, and the account's name
- * comes from the asker's connection. Answers are made on a thread that tenants' own requests do not use.
+ * comes from the asker's connection. Accounts take turns on a thread that their own requests do not use.
  */
 public final class ManagementServices {
     private static final Logger LOG = LoggerFactory.getLogger(ManagementServices.class);
@@ -35,7 +35,7 @@ public final class ManagementServices {
     private static final String ASK = "$SYS.REQ.MANAGE.";
     private static final String QUESTION = "$SYS.MANAGE.QUESTION.";
     private static final String ANSWER = "$SYS.MANAGE.ANSWER.";
-    private static final int MAX_WAITING = 1024;
+    private static final int MAX_WAITING = 256;
     private static final int TRIM_SECONDS = 10;
     private static final byte[] NO_HEADERS = {};
 
@@ -45,7 +45,10 @@ public final class ManagementServices {
     private final String answerPrefix;
     private final RecentEvents events;
     private final Answers answers;
-    private final ThreadPoolExecutor executor;
+    private final AccountQueues turns;
+
+    /** The number of tasks that wait, by account. */
+    private final Map<String, Integer> waiting = new ConcurrentHashMap<>();
 
     /** The accounts that have a management key, by name. */
     private final Map<String, Served> managed = new ConcurrentHashMap<>();
@@ -66,14 +69,15 @@ public final class ManagementServices {
                 new RecentEvents(OpenConnections.prefix(broker), account -> managed.containsKey(account.name()), clock);
         this.answers = new Answers(broker, directory, events, rules, this::since);
         this.clock = clock;
-        this.executor = new ThreadPoolExecutor(
+        ThreadPoolExecutor thread = new ThreadPoolExecutor(
                 1,
                 1,
                 1,
                 TimeUnit.MINUTES,
-                new ArrayBlockingQueue<>(MAX_WAITING),
+                new LinkedBlockingQueue<>(),
                 Thread.ofPlatform().daemon().name("penstock-management").factory());
-        executor.allowCoreThreadTimeOut(true);
+        thread.allowCoreThreadTimeOut(true);
+        this.turns = new AccountQueues(thread);
     }
 
     /** Serves every account that has a management key; the broker must have a system account. */
@@ -125,17 +129,17 @@ public final class ManagementServices {
         String operation = message.subject().substring(ASK.length());
         byte[] body = message.payload();
         if (operation.equals(Answers.ACCESS)) {
-            return later(() -> answer(account.name(), operation, body, account, inbox));
+            return later(account.name(), () -> answer(account.name(), operation, body, account, inbox));
         }
         String reply = answerPrefix + account.name() + "." + inbox;
-        return later(() -> publish(system, QUESTION + account.name() + "." + operation, reply, body));
+        return later(account.name(), () -> publish(system, QUESTION + account.name() + "." + operation, reply, body));
     }
 
     private int asked(RoutedMessage message) {
         String[] names = message.subject().substring(QUESTION.length()).split("\\.", 2);
         String reply = message.reply();
         byte[] body = message.payload();
-        return reply == null ? 0 : later(() -> answer(names[0], names[1], body, system, reply));
+        return reply == null ? 0 : later(names[0], () -> answer(names[0], names[1], body, system, reply));
     }
 
     private void answer(String about, String operation, byte[] body, Account in, String reply) {
@@ -155,17 +159,21 @@ public final class ManagementServices {
             return 0;
         }
         byte[] body = message.payload();
-        return later(() -> publish(served.account(), target[1], null, body));
+        return later(target[0], () -> publish(served.account(), target[1], null, body));
     }
 
-    /** The number of receivers: none when too much waits. */
-    private int later(Runnable task) {
-        try {
-            executor.execute(task);
-            return 1;
-        } catch (RejectedExecutionException _) {
+    /** Runs the task in the account's turn. Returns the number of receivers: none when too much of the account waits. */
+    private int later(String account, Runnable task) {
+        Runnable done = () -> waiting.compute(account, (_, tasks) -> tasks == 1 ? null : tasks - 1);
+        if (waiting.merge(account, 1, Integer::sum) > MAX_WAITING) {
+            done.run();
             return 0;
         }
+        turns.execute(account, () -> {
+            done.run();
+            task.run();
+        });
+        return 1;
     }
 
     private static void publish(Account account, String subject, String reply, byte[] body) {

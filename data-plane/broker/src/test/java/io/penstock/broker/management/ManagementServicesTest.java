@@ -137,6 +137,9 @@ class ManagementServicesTest {
         NKeyPair busy = pair(KeyType.USER);
         TestingWire first = client(one, busy, Permissions.NONE);
         first.send("SUB orders.* workers 1");
+        for (int i = 0; i < 32; i++) {
+            first.publish("$JS.API.CONSUMER.MSG.NEXT.ORDERS.c" + i % 16, "reply", "");
+        }
         first.publish("$JS.API.CONSUMER.MSG.NEXT.ORDERS.ship", "reply", "");
         first.flush();
         client(one, pair(KeyType.USER), Permissions.NONE).flush();
@@ -161,6 +164,11 @@ class ManagementServicesTest {
                 .containsExactly(1, 0);
         JsonNode detail = data(control, "GET", "{\"id\":" + top.get("id") + "}").getFirst();
         assertThat(detail.at("/subscription_list/0/queue").asText()).isEqualTo("workers");
+        assertThat(detail.path("consumers"))
+                .extracting(JsonNode::asText)
+                .hasSize(16)
+                .startsWith("ORDERS.c1")
+                .endsWith("ORDERS.ship");
     }
 
     @Test
