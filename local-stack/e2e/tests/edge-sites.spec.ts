@@ -38,9 +38,12 @@ async function publish(url: string, times: number): Promise<void> {
 
 test.afterAll(stop);
 
-test('a nats-server with the downloaded files is collected from, shown, and locked out with its site', async ({ shop }) => {
+test('a nats-server with the downloaded files is collected from, shown, and locked out with its site', async ({
+  shop,
+}) => {
   const messages = async (stream: string) =>
-    (await shop.call<{ state: { messages: string } }>('GET', `/accounts/${shop.account}/streams/${stream}`)).state.messages;
+    (await shop.call<{ state: { messages: string } }>('GET', `/accounts/${shop.account}/streams/${stream}`)).state
+      .messages;
   await shop.call('POST', `/accounts/${shop.account}/streams`, { name: 'SAME_SUBJECTS', subjects: ['till.>'] });
   const page = await shop.goto('/edge-sites');
   await page.getByRole('button', { name: 'Add edge site' }).first().click();
@@ -66,7 +69,9 @@ test('a nats-server with the downloaded files is collected from, shown, and lock
   await expect(page.getByRole('row', { name: /TILL/ })).toContainText(/SALES.*Up to date.*nothing.*20/);
   await expect(page.getByRole('main')).toContainText(/Round trip[\d.]+ ms/);
   expect([await messages('SALES'), await messages('SAME_SUBJECTS')]).toEqual(['20', '0']);
-  expect((await nats(addresses().client, join(folder, `${DOMAIN}.creds`), 'pub', 'a', 'b')).output).toMatch(/authorization violation/i);
+  expect((await nats(addresses().client, join(folder, `${DOMAIN}.creds`), 'pub', 'a', 'b')).output).toMatch(
+    /authorization violation/i,
+  );
 
   await stop();
   await expect(page.getByText('Disconnected', { exact: true })).toBeVisible();
@@ -91,6 +96,11 @@ test('a nats-server with the downloaded files is collected from, shown, and lock
   await confirmByName(page, 'Delete site', NAME);
   await expect(page.getByText('No edge site yet')).toBeVisible();
   await shop.goto('/connections?tab=events&type=login');
-  await expect(page.getByRole('row', { name: /has been revoked/ }).filter({ hasText: `edge-${DOMAIN}` }).first()).toBeVisible();
+  await expect(
+    page
+      .getByRole('row', { name: /has been revoked/ })
+      .filter({ hasText: `edge-${DOMAIN}` })
+      .first(),
+  ).toBeVisible();
   expect(await messages('SALES')).toBe('25');
 });

@@ -87,7 +87,10 @@ test('a refused publish leads to the rule that decides', async ({ shop }) => {
 
   const page = await shop.goto(`/connections?tab=events&type=permission&user=${user.id}`);
   await expect(page.getByRole('link', { name: 'Which rule?' })).toHaveCount(3);
-  await page.getByRole('row', { name: /till7\.admin/ }).getByRole('link', { name: 'Which rule?' }).click();
+  await page
+    .getByRole('row', { name: /till7\.admin/ })
+    .getByRole('link', { name: 'Which rule?' })
+    .click();
   await expect(page.getByRole('tabpanel')).toContainText(
     /May not publish.*deny rule tills\.till7\.admin of the group tills.*from tills\.\{\{name\(\)}}\.admin/,
   );

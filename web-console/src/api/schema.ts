@@ -1711,6 +1711,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/edge-sites/{site}/edge-streams/{edge_stream}": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        post?: never;
+        /**
+         * Stop collecting an edge stream
+         * @description Takes it from the site and from the sources of the streams here. No message is deleted.
+         */
+        delete: operations["stopCollectingEdgeStream"];
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/edge-sites/{site}/actions/collect": {
         parameters: {
             query?: never;
@@ -6720,6 +6740,7 @@ export interface components {
             /** Format: date-time */
             last_disconnected_at: string | null;
             last_disconnect_reason: string | null;
+            /** @description The latest since the last link began. */
             last_refusal: components["schemas"]["ConnectionEvent"] | null;
             /** @description Null without `streams:read`, or when the streams cannot be listed. */
             collections: components["schemas"]["EdgeCollection"][] | null;
@@ -13309,6 +13330,44 @@ export interface operations {
                 content: {
                     "application/json": components["schemas"]["EdgeSiteStatus"];
                 };
+            };
+            default: components["responses"]["Problem"];
+        };
+    };
+    stopCollectingEdgeStream: {
+        parameters: {
+            query?: {
+                /** @description Validate and tell the effect; nothing changes, status 200. */
+                dry_run?: components["parameters"]["DryRun"];
+            };
+            header?: {
+                /** @description `csrf_token` of GET /v1/me; needed with a session cookie, ignored with a token. */
+                "X-CSRF-Token"?: components["parameters"]["Csrf"];
+            };
+            path: {
+                site: components["parameters"]["EdgeSite"];
+                edge_stream: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description Dry run */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DryRun"];
+                };
+            };
+            /** @description Done */
+            204: {
+                headers: {
+                    "X-Request-Id"?: string;
+                    [name: string]: unknown;
+                };
+                content?: never;
             };
             default: components["responses"]["Problem"];
         };

@@ -35,7 +35,13 @@ export function AccessTab() {
           onChange={(next) => change({ subject: next })}
         />
         {action === 'subscribe' ? (
-          <AddressField label="Queue group" mono optional value={search.queue} onChange={(next) => change({ queue: next })} />
+          <AddressField
+            label="Queue group"
+            mono
+            optional
+            value={search.queue}
+            onChange={(next) => change({ queue: next })}
+          />
         ) : null}
       </div>
       {question ? (
@@ -56,7 +62,8 @@ function Answer({ account, question, check }: { account: string; question: Acces
     check.mapped_to && `A mapping turns the subject into ${check.mapped_to}, and permissions judge that one.`,
     check.withheld.length > 0 && `Deny rules keep these messages from the subscription: ${check.withheld.join(', ')}.`,
     check.replies_allowed && 'The user may still use it to reply to a request that it has received.',
-    check.credential === 'none' && 'The user has no valid credential, so it cannot connect. This answer is for its next one.',
+    check.credential === 'none' &&
+      'The user has no valid credential, so it cannot connect. This answer is for its next one.',
     check.credential === 'disabled' && 'The user is disabled, so it cannot connect.',
     check.syncing && 'A change of the group is on its way to the broker, and may change this answer.',
   ].filter((remark) => typeof remark === 'string');

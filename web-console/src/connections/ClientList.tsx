@@ -7,7 +7,15 @@ import './connections.css';
 import { clientName } from './words';
 
 /** A few connections, for a page that is about something else. */
-export function ClientList({ account, caption, rows }: { account: string; caption: string; rows: readonly Connection[] }) {
+export function ClientList({
+  account,
+  caption,
+  rows,
+}: {
+  account: string;
+  caption: string;
+  rows: readonly Connection[];
+}) {
   const columns = useMemo<Column<Connection>[]>(
     () => [
       {

@@ -46,7 +46,13 @@ const COLUMNS: Column<Connection>[] = [
       </span>
     ),
   },
-  { id: 'user', header: 'User', cellClassName: 'mono break', sortFirst: 'asc', cell: (row) => row.credential.user_name },
+  {
+    id: 'user',
+    header: 'User',
+    cellClassName: 'mono break',
+    sortFirst: 'asc',
+    cell: (row) => row.credential.user_name,
+  },
   { id: 'ip', header: 'Address', className: 'from-desk', cellClassName: 'mono', cell: (row) => row.ip },
   { id: 'node', header: 'Node', className: 'from-wide', cellClassName: 'mono', cell: (row) => row.node },
   figure('connected_at', 'Connected', 'from-desk', (row) => <Ago time={row.connected_at} />),
@@ -134,7 +140,10 @@ function Filters() {
         label="Kind"
         value={search.kind ?? ''}
         onChange={(kind) => change({ kind })}
-        options={[{ value: '', label: 'All kinds' }, ...Object.entries(KINDS).map(([value, label]) => ({ value, label }))]}
+        options={[
+          { value: '', label: 'All kinds' },
+          ...Object.entries(KINDS).map(([value, label]) => ({ value, label })),
+        ]}
       />
       {search.consumer ? (
         <Button onClick={() => change({ consumer: undefined })}>

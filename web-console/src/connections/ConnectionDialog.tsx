@@ -22,7 +22,12 @@ import { clientName, KINDS, roundTrip, software } from './words';
 type Subscription = ConnectionDetail['subscriptions'][number] & { id: string };
 
 const SUBSCRIPTIONS: Column<Subscription>[] = [
-  { id: 'subject', header: 'Subject', cellClassName: 'whole-subject', cell: (row) => <SubjectChip subject={row.subject} /> },
+  {
+    id: 'subject',
+    header: 'Subject',
+    cellClassName: 'whole-subject',
+    cell: (row) => <SubjectChip subject={row.subject} />,
+  },
   { id: 'queue', header: 'Queue group', cellClassName: 'mono break', cell: (row) => row.queue ?? '–' },
   { id: 'delivered', header: 'Delivered', className: 'num', cell: (row) => count(row.delivered) },
 ];
@@ -141,7 +146,15 @@ function Detail({ account, detail }: { account: string; detail: ConnectionDetail
   );
 }
 
-function RevokeDialog({ connection, onClose, onDone }: { connection: Connection; onClose: () => void; onDone: () => void }) {
+function RevokeDialog({
+  connection,
+  onClose,
+  onDone,
+}: {
+  connection: Connection;
+  onClose: () => void;
+  onDone: () => void;
+}) {
   const { account } = useAddress();
   const revoke = useRevokeIssuance();
   const { user_name: name, issuance_id: issuance } = connection.credential;

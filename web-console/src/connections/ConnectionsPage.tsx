@@ -19,13 +19,17 @@ export function ConnectionsPage() {
       <PageHead
         tab="Connections"
         title="Connections"
-        facts={total === undefined ? null : <span>{plural(total, 'connection')} on all nodes, leaf nodes included</span>}
+        facts={
+          total === undefined ? null : <span>{plural(total, 'connection')} on all nodes, leaf nodes included</span>
+        }
       />
       <PageTabs
         label="Connections"
         tabs={TABS}
         chosen={search.tab}
-        onChoose={(tab) => show({ ...(tab ? { tab } : {}), ...(search.user ? { user: search.user } : {}) } as ConnectionsSearch)}
+        onChoose={(tab) =>
+          show({ ...(tab ? { tab } : {}), ...(search.user ? { user: search.user } : {}) } as ConnectionsSearch)
+        }
       >
         {() => (search.tab === 'events' ? <EventsTab /> : search.tab === 'check' ? <AccessTab /> : <ConnectedTab />)}
       </PageTabs>

@@ -30,7 +30,9 @@ export function ConsumerClients({ accountId: account, stream, consumer, deliverS
       All {count(clients.total ?? 0)}
     </Link>
   );
-  const none = deliverSubject ? 'No client subscribes to its deliver subject.' : 'No connected client has pulled from it.';
+  const none = deliverSubject
+    ? 'No client subscribes to its deliver subject.'
+    : 'No connected client has pulled from it.';
   return (
     <Section title="Clients" end={clients.hasNextPage ? all : null}>
       <MissingNodes missing={clients.missing} />

@@ -34,7 +34,12 @@ export function EventsTab() {
   return (
     <>
       <div className="toolbar with-fields">
-        <AddressField label="Search" placeholder="Reason, name, address" value={search.q} onChange={(q) => change({ q })} />
+        <AddressField
+          label="Search"
+          placeholder="Reason, name, address"
+          value={search.q}
+          onChange={(q) => change({ q })}
+        />
         <UserField none="All users" />
         <SelectField label="Type" value={type} onChange={(next) => change({ type: next })} options={TYPES} />
       </div>

@@ -2,7 +2,10 @@ import { expect, test } from 'vitest';
 import { refusedSubject, roundTrip } from './words';
 
 test('a permissions violation gives the question that explains it', () => {
-  expect(refusedSubject('Permissions Violation for Publish to "a.\\"b"')).toEqual({ action: 'publish', subject: 'a."b' });
+  expect(refusedSubject('Permissions Violation for Publish to "a.\\"b"')).toEqual({
+    action: 'publish',
+    subject: 'a."b',
+  });
   expect(refusedSubject('Permissions Violation for Subscription to "jobs.*" using queue "eu"')).toEqual({
     action: 'subscribe',
     subject: 'jobs.*',

@@ -2,7 +2,11 @@ import type { AccessCheck, Connection, ConnectionEvent } from '../api/connection
 import { parseDuration } from '../lib/duration';
 import type { Finding } from '../lib/stream-words';
 
-export const KINDS: Record<Connection['kind'], string> = { client: 'Client', websocket: 'WebSocket', leaf: 'Leaf node' };
+export const KINDS: Record<Connection['kind'], string> = {
+  client: 'Client',
+  websocket: 'WebSocket',
+  leaf: 'Leaf node',
+};
 
 export const EVENT_TYPES: Record<ConnectionEvent['type'], Finding> = {
   login: { state: 'fault', word: 'Login refused' },

@@ -37,7 +37,12 @@ export function AddSiteDialog({ account, onClose, onAdded }: Props) {
     setMade(site);
     if (collects) {
       const stream = form.stream || form.edgeStream;
-      site = await collect.mutateAsync({ site: site.id, edge_stream: form.edgeStream, subjects: subjectsOf(form), stream });
+      site = await collect.mutateAsync({
+        site: site.id,
+        edge_stream: form.edgeStream,
+        subjects: subjectsOf(form),
+        stream,
+      });
     }
     const creds = await issue.mutateAsync({ user: site.user_id, overlap: '0s' });
     issue.reset();

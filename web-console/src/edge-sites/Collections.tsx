@@ -43,7 +43,11 @@ export function Collections({ site, status }: { site: EdgeSite; status: EdgeSite
         <span className="two-lines">
           <span className="resource cut">{edge_stream}</span>
           {stream ? (
-            <Link className="small cut" to="/accounts/$account/streams/$stream" params={{ account: site.account_id, stream }}>
+            <Link
+              className="small cut"
+              to="/accounts/$account/streams/$stream"
+              params={{ account: site.account_id, stream }}
+            >
               into {stream}
             </Link>
           ) : null}
@@ -69,7 +73,12 @@ export function Collections({ site, status }: { site: EdgeSite; status: EdgeSite
       hiddenHeader: true,
       className: 'num',
       cell: ({ edge_stream: name }) => (
-        <Button size="compact" blocked={denied} aria-label={`Stop collecting ${name}`} onClick={() => setStopping(name)}>
+        <Button
+          size="compact"
+          blocked={denied}
+          aria-label={`Stop collecting ${name}`}
+          onClick={() => setStopping(name)}
+        >
           Stop
         </Button>
       ),
@@ -77,7 +86,12 @@ export function Collections({ site, status }: { site: EdgeSite; status: EdgeSite
   ];
   return (
     <>
-      <DataTable caption="Collected streams" columns={columns} rows={rows} rowId={(row) => `${row.stream}/${row.edge_stream}`} />
+      <DataTable
+        caption="Collected streams"
+        columns={columns}
+        rows={rows}
+        rowId={(row) => `${row.stream}/${row.edge_stream}`}
+      />
       {stopping ? <StopDialog site={site} name={stopping} onClose={() => setStopping(null)} /> : null}
     </>
   );

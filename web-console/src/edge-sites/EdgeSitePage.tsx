@@ -102,7 +102,14 @@ function Troubles({ site, status }: Shown) {
     <>
       <MissingNodes missing={status.missing} />
       {refusal ? (
-        <Note tone="fault" title={<>The site was refused <Ago time={refusal.last_at} /></>}>
+        <Note
+          tone="fault"
+          title={
+            <>
+              The site was refused <Ago time={refusal.last_at} />
+            </>
+          }
+        >
           <span className="break">{refusal.reason}.</span>{' '}
           {refusal.reason.startsWith('maximum account') ? (
             <Link to="/accounts/$account/settings" params={{ account: site.account_id }} search={{ edit: 'limits' }}>
@@ -112,7 +119,10 @@ function Troubles({ site, status }: Shown) {
         </Note>
       ) : null}
       {domain !== null && domain !== site.domain ? (
-        <Note tone="fault" title={`The site’s server has ${domain ? `the JetStream domain ${domain}` : 'no JetStream domain'}`}>
+        <Note
+          tone="fault"
+          title={`The site’s server has ${domain ? `the JetStream domain ${domain}` : 'no JetStream domain'}`}
+        >
           Streams here look for it under {site.domain}. Start it with the configuration below.
         </Note>
       ) : null}
@@ -149,7 +159,11 @@ function LinkFacts({ site, status }: Shown) {
         {status.last_disconnected_at ? (
           <>
             <Ago time={status.last_disconnected_at} />: {status.last_disconnect_reason}.{' '}
-            <Link to="/accounts/$account/connections" params={{ account }} search={{ tab: 'events', user: site.user_id }}>
+            <Link
+              to="/accounts/$account/connections"
+              params={{ account }}
+              search={{ tab: 'events', user: site.user_id }}
+            >
               All disconnects
             </Link>
           </>

@@ -65,7 +65,12 @@ const COLUMNS: Column<Row>[] = [
     sortValue: ({ site, status }) => siteFinding(site, status).word,
     cell: (row) => <State {...row} />,
   },
-  { id: 'rtt', header: 'Round trip', className: 'num from-desk', cell: ({ status }) => roundTrip(status?.links[0]?.rtt) },
+  {
+    id: 'rtt',
+    header: 'Round trip',
+    className: 'num from-desk',
+    cell: ({ status }) => roundTrip(status?.links[0]?.rtt),
+  },
   {
     id: 'reconnects',
     header: 'Reconnects, 24 h',
@@ -118,7 +123,11 @@ export function EdgeSitesPage() {
       <PageHead
         tab="Edge sites"
         title="Edge sites"
-        facts={sites.data ? <span>{plural(sites.data.length, 'site') + (limit >= 0 ? ` of ${count(limit)}` : '')}</span> : null}
+        facts={
+          sites.data ? (
+            <span>{plural(sites.data.length, 'site') + (limit >= 0 ? ` of ${count(limit)}` : '')}</span>
+          ) : null
+        }
         actions={add}
       />
       {full ? <LimitNote account={account} limit={limit} /> : null}

@@ -43,7 +43,10 @@ export function CollectDialog({ site, onClose }: Props) {
       blocked={incomplete(form)}
       call={collect.call}
       onSubmit={() =>
-        collect.mutate({ site: site.id, edge_stream: form.edgeStream, subjects: subjectsOf(form), stream }, { onSuccess: done })
+        collect.mutate(
+          { site: site.id, edge_stream: form.edgeStream, subjects: subjectsOf(form), stream },
+          { onSuccess: done },
+        )
       }
     >
       <CollectFields form={form} onChange={setForm} />
@@ -147,7 +150,11 @@ export function DeleteDialog({ site, status, onClose }: Props & { status: EdgeSi
       }}
     >
       {offered ? (
-        <CheckField checked={removeSources} onChange={setRemoveSources} text="Remove the site from the sources of these streams" />
+        <CheckField
+          checked={removeSources}
+          onChange={setRemoveSources}
+          text="Remove the site from the sources of these streams"
+        />
       ) : null}
     </DangerDialog>
   );

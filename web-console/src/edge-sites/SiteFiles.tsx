@@ -29,7 +29,12 @@ export function FileBox({ name, text, primary, onSaved, children }: FileProps) {
           <CopyButton text={text} what={name}>
             Copy
           </CopyButton>
-          <Button size="compact" look={primary ? 'primary' : 'plain'} aria-label={`Download ${name}`} onClick={download}>
+          <Button
+            size="compact"
+            look={primary ? 'primary' : 'plain'}
+            aria-label={`Download ${name}`}
+            onClick={download}
+          >
             <IconDownload size={15} stroke={1.6} aria-hidden="true" />
             Download
           </Button>

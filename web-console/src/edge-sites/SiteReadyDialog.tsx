@@ -27,7 +27,8 @@ export function SiteReadyDialog({ site, creds, onDone }: Props) {
       foot={
         <>
           <label className="check">
-            <input type="checkbox" checked={stored} onChange={(event) => setStored(event.target.checked)} />I have stored it
+            <input type="checkbox" checked={stored} onChange={(event) => setStored(event.target.checked)} />I have
+            stored it
           </label>
           {asked && !stored ? (
             <span className="error-line" role="alert">
