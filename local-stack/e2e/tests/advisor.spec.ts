@@ -13,8 +13,6 @@ import { provoke, safely } from '../support/risks.ts';
 import { addresses } from '../support/stack.ts';
 import { confirmByName, type Tenant, tenant } from '../support/tenants.ts';
 
-test.describe.configure({ mode: 'serial' });
-
 let who: Tenant;
 let page: Page;
 let client: NatsConnection;
@@ -59,6 +57,8 @@ test.beforeAll(async ({ browser }) => {
   test.setTimeout(300_000);
   who = await tenant(browser, 'advised');
   page = who.page;
+  const { project_id: project } = await who.call<{ project_id: string }>('GET', account(''));
+  await who.call('PATCH', `/projects/${project}`, { environment: 'production', min_replicas: 1 });
   client = await who.connect();
   // The local stack lets webhooks go to this one loopback address.
   await once(receiver.listen(0, '127.0.0.2'), 'listening');
@@ -71,15 +71,13 @@ test.afterAll(async () => {
 });
 
 test('a healthy production account has no finding, and an alert fires and recovers once by mail and webhook', async () => {
-  const { project_id: project } = await who.call<{ project_id: string }>('GET', account(''));
-  await who.call('PATCH', `/projects/${project}`, { environment: 'production', min_replicas: 1 });
   await who.call('POST', account('/streams'), { name: 'HELLO', subjects: ['hello.>'], max_bytes: 50_000_000 });
   const make = safely(client);
   const worker = await make.consumer('HELLO', 'worker');
-  const bucket = await new Kvm(client).create('settings', { replicas: 3 });
+  const bucket = await new Kvm(make.js).create('settings', { replicas: 3, timeout: 60_000 });
   const watch = await bucket.watch();
   for (const value of ['a', 'b', 'c']) await bucket.put('mode', value);
-  await (await new Objm(client).create('files', { replicas: 3 })).putBlob({ name: 'a' }, Buffer.from('a'));
+  await (await new Objm(make.js).create('files', { replicas: 3 })).putBlob({ name: 'a' }, Buffer.from('a'));
   await make.publish('hello.world', 20);
   await (await make.js.consumers.get('HELLO')).next();
   expect(await check()).toEqual([]);
@@ -116,7 +114,7 @@ test('a healthy production account has no finding, and an alert fires and recove
   await page.getByRole('tab', { name: 'Open' }).click();
   await expect(page.getByRole('row', { name: /Firing/ })).toContainText('HELLO / worker');
   expect(await seriousFindings(page)).toEqual([]);
-  for await (const message of await worker.fetch({ max_messages: 20 })) await message.ackAck();
+  for await (const message of await worker.fetch({ max_messages: 20 })) await message.ackAck({ timeout: 60_000 });
   await check();
   await mailTo(who.who.email, /no longer holds/);
   await page.getByRole('tab', { name: 'Resolved' }).click();

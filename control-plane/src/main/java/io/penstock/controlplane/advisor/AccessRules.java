@@ -33,15 +33,18 @@ final class AccessRules {
                 .forEach(one -> lastExpiry.merge(
                         one.userId(), Objects.requireNonNullElse(one.expiresAt(), Instant.MAX), AccessRules::later));
         for (Facts.Credential credential : facts.credentials()) {
-            if (credential.retiring()
-                    || (credential.expiresAt() != null
-                            && !credential.expiresAt().isAfter(facts.now()))) {
+            if (credential.retiring()) {
                 continue;
             }
             Optional<Finding> unused = unused(credential, seen.get(credential.id()));
-            unused.ifPresent(verdicts::found);
-            if (unused.isEmpty() && lastExpiry.get(credential.userId()).equals(credential.expiresAt())) {
-                expiring(credential).ifPresent(verdicts::found);
+            if (unused.isEmpty()) {
+                if (lastExpiry.get(credential.userId()).equals(credential.expiresAt())) {
+                    expiring(credential).ifPresent(verdicts::found);
+                }
+            } else if (facts.connectedKeys().isEmpty()) {
+                verdicts.undecided(FindingKind.CREDENTIAL_EXPIRING, target(credential), "");
+            } else if (credential.expiresAt() == null || credential.expiresAt().isAfter(facts.now())) {
+                verdicts.found(unused.get());
             }
         }
         if (facts.connectedKeys().isEmpty()) {
@@ -79,10 +82,7 @@ final class AccessRules {
     private Optional<Finding> unused(Facts.Credential credential, Instant seen) {
         Instant used = later(credential.lastUsedAt(), seen);
         Duration idle = Duration.between(later(credential.issuedAt(), used), facts.now());
-        if (credential.ofEdgeSite()
-                || facts.connectedKeys().isEmpty()
-                || isConnected(credential)
-                || idle.compareTo(thresholds.unusedAfter()) < 0) {
+        if (credential.ofEdgeSite() || isConnected(credential) || idle.compareTo(thresholds.unusedAfter()) < 0) {
             return Optional.empty();
         }
         return Optional.of(new Finding(
@@ -109,15 +109,17 @@ final class AccessRules {
                 ""));
     }
 
+    /** The finding outlasts the expiry by its time of warning, or its alert would report the outage as a recovery. */
     private Optional<Finding> expiring(Facts.Credential credential) {
         Duration life = Duration.between(credential.issuedAt(), credential.expiresAt());
         Duration left = Duration.between(facts.now(), credential.expiresAt());
         Duration warning = life.compareTo(thresholds.expiringWithin()) > 0
                 ? thresholds.expiringWithin()
                 : life.compareTo(SHORT_LIVED) > 0 ? life.dividedBy(4) : Duration.ZERO;
-        if (left.compareTo(warning) > 0) {
+        if (warning.isZero() || left.abs().compareTo(warning) > 0) {
             return Optional.empty();
         }
+        boolean expired = !left.isPositive();
         Fix renew = new Fix(
                 "issue",
                 Fix.Action.ISSUE_CREDENTIAL,
@@ -129,10 +131,13 @@ final class AccessRules {
                 FindingKind.CREDENTIAL_EXPIRING,
                 Severity.WARNING,
                 target(credential),
-                "A credential is about to expire",
-                "In %s its clients are disconnected, and the user has no newer credential."
-                        .formatted(Figures.span(left)),
-                List.of(Evidence.span("Expires in", left), Evidence.span("Issued for", life)),
+                expired ? "A credential has expired" : "A credential is about to expire",
+                (expired ? "Its clients have been refused for %s" : "In %s its clients are disconnected")
+                                .formatted(Figures.span(left.abs()))
+                        + ", and the user has no newer credential.",
+                List.of(
+                        Evidence.span(expired ? "Expired for" : "Expires in", left.abs()),
+                        Evidence.span("Issued for", life)),
                 credential.ofEdgeSite()
                         ? "Renew it under Edge sites, which also gives you the site's configuration."
                         : "If the client holds its own key, issue for that key under Credentials instead.",

@@ -83,9 +83,10 @@ class FactsReader {
     private Rows rows(Scope scope, Sample sample) {
         AdvisorStateEntity state = states.read(sample.accountId());
         Map<String, Instant> seen = states.review(state).memory().seen();
-        Instant quietSince = sample.time()
-                .minus(Thresholds.of(states.settings(state)).unusedAfter().dividedBy(2));
-        List<Facts.Credential> credentials = credentials(sample);
+        Thresholds thresholds = Thresholds.of(states.settings(state));
+        Instant quietSince = sample.time().minus(thresholds.unusedAfter().dividedBy(2));
+        List<Facts.Credential> credentials =
+                credentials(sample.accountId(), sample.time().minus(thresholds.expiringWithin()));
         return new Rows(
                 projects.findById(accounts.any(scope, sample.accountId()).projectId)
                         .isProduction(),
@@ -96,15 +97,15 @@ class FactsReader {
                                 .noneMatch(time -> time != null && time.isAfter(quietSince))));
     }
 
-    private List<Facts.Credential> credentials(Sample sample) {
+    private List<Facts.Credential> credentials(String accountId, Instant expiredSince) {
         return database
                 .createQuery(
                         "select i, u from IssuanceEntity i join UserEntity u on u.id = i.userId where i.accountId = ?1"
                                 + " and i.state = 'issued' and (i.expiresAt is null or i.expiresAt > ?2)"
                                 + " and not u.disabled and u.deletedAt is null order by i.id desc",
                         Object[].class)
-                .setParameter(1, sample.accountId())
-                .setParameter(2, sample.time())
+                .setParameter(1, accountId)
+                .setParameter(2, expiredSince)
                 .setMaxResults(Facts.MAX_CREDENTIALS)
                 .getResultList()
                 .stream()

@@ -252,8 +252,9 @@ class ReviewTest {
         credentials = List.of(old);
         assertThat(check(account(76 * DAY - 1))).isEmpty();
         assertThat(check(account(76 * DAY))).containsExactly(CREDENTIAL_EXPIRING);
-        credentials = List.of(old, credential("app", 76, null, 90));
-        assertThat(check(account(76 * DAY + 1))).isEmpty();
+        assertThat(check(account(91 * DAY))).as("an expiry is no recovery").containsExactly(CREDENTIAL_EXPIRING);
+        credentials = List.of(old, credential("app", 91, null, 90));
+        assertThat(check(account(91 * DAY + 1))).isEmpty();
     }
 
     @Test
