@@ -200,7 +200,7 @@ public class AccountChanges {
         }
 
         void regions(RegionChoice next) {
-            if (!next.open().equals(before.regions())) {
+            if (!next.open().equals(before.regions()) || regionChanges.hasRetiredHome(row)) {
                 made.put("regions", Map.of("from", before.regions(), "to", next.open()));
                 made.put("home_region", next.home());
                 regionChanges.store(row, next);

@@ -48,10 +48,13 @@ class RegionChanges {
 
     /** With one region the account names none, and so follows that region if it is renamed. */
     void store(AccountEntity row, RegionChoice choice) {
-        if (regions.several()) {
-            row.homeRegion = choice.home();
-            row.otherRegions = choice.others();
-        }
+        row.homeRegion = regions.several() ? choice.home() : null;
+        row.otherRegions = choice.others();
+    }
+
+    /** Such an account is shown at home in the default region, but its claims still name the old one. */
+    boolean hasRetiredHome(AccountEntity row) {
+        return row.homeRegion != null && regions.named(row.homeRegion).isEmpty();
     }
 
     /** Refuses to close a region that stores streams of the account, or that cannot be asked. Call outside a transaction. */
