@@ -159,9 +159,9 @@ test('a stream is made in the home region and mirrored to the other', async ({ o
   await expect
     .poll(() => owner.call('GET', `${streams}/ORDERS_WEST/origin`))
     .toMatchObject({ state: 'reachable', region: 'east', lag: '0', mirror_last_seq: '20', warning: null });
-  await expectAsDocumented(page, '/accounts/{account}/streams/{stream}/origin', {
+  await expectAsDocumented(page, '/accounts/{account}/streams/{mirror}/origin', {
     account: owner.account,
-    stream: 'ORDERS_WEST',
+    mirror: 'ORDERS_WEST',
   });
 
   await expect(stranger.call('POST', `${streams}/ORDERS_WEST/actions/promote`, {})).rejects.toThrow(/not_found/);

@@ -2516,7 +2516,7 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/v1/accounts/{account}/streams/{stream}/origin": {
+    "/v1/accounts/{account}/streams/{mirror}/origin": {
         parameters: {
             query?: never;
             header?: never;
@@ -2536,7 +2536,7 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
-    "/v1/accounts/{account}/streams/{stream}/actions/promote": {
+    "/v1/accounts/{account}/streams/{mirror}/actions/promote": {
         parameters: {
             query?: never;
             header?: never;
@@ -9398,6 +9398,7 @@ export interface components {
         TailStart: string;
         /** @description Which region's stream is meant. A change needs it while two regions have this name; see `conflicts`. */
         StreamRegion: string;
+        MirrorName: components["schemas"]["StreamName"];
     };
     requestBodies: never;
     headers: never;
@@ -15440,7 +15441,7 @@ export interface operations {
             header?: never;
             path: {
                 account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
+                mirror: components["parameters"]["MirrorName"];
             };
             cookie?: never;
         };
@@ -15473,7 +15474,7 @@ export interface operations {
             };
             path: {
                 account: components["parameters"]["Account"];
-                stream: components["parameters"]["StreamN"];
+                mirror: components["parameters"]["MirrorName"];
             };
             cookie?: never;
         };

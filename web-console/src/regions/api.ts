@@ -13,6 +13,7 @@ export type RegionChange = Pick<Schemas['AccountPatch'], 'home_region' | 'region
 const STREAMS = ['streams', 'stream', 'stream-summaries', 'cluster', 'account'];
 const MERGE_PATCH = { 'Content-Type': 'application/merge-patch+json' };
 const STREAM_PATH = '/v1/accounts/{account}/streams/{stream}';
+const MIRROR_PATH = '/v1/accounts/{account}/streams/{mirror}';
 
 /** The service's regions; none while they are not known. Their health is read again only where there are several. */
 export function useRegions(): Region[] {
@@ -42,6 +43,7 @@ export function useChangeRegions(account: Account) {
   });
 }
 
+const mirrorPathOf = (mirror: Stream) => ({ account: mirror.account_id, mirror: mirror.name });
 const pathOf = (stream: Stream) => ({ account: stream.account_id, stream: stream.name });
 
 export function useCreateMirror(origin: Stream) {
@@ -56,7 +58,7 @@ export function useCreateMirror(origin: Stream) {
 export function useMirrorOrigin(mirror: Stream) {
   return useQuery({
     queryKey: ['mirror-origin', mirror.account_id, mirror.name],
-    queryFn: async () => body(await api.GET(`${STREAM_PATH}/origin`, { params: { path: pathOf(mirror) } })),
+    queryFn: async () => body(await api.GET(`${MIRROR_PATH}/origin`, { params: { path: mirrorPathOf(mirror) } })),
     refetchInterval: 2_000,
     gcTime: 0,
   });
@@ -67,8 +69,8 @@ export function useTakeOver(mirror: Stream) {
     changes: STREAMS,
     send: async (subjects: string[], header) =>
       body(
-        await api.POST(`${STREAM_PATH}/actions/promote`, {
-          params: { path: pathOf(mirror), header },
+        await api.POST(`${MIRROR_PATH}/actions/promote`, {
+          params: { path: mirrorPathOf(mirror), header },
           body: subjects.length ? { subjects } : {},
         }),
       ),

@@ -179,7 +179,7 @@ function Groups({ account, groups }: { account: string; groups: readonly Cluster
           </thead>
           <tbody>
             {rows.map((group) => {
-              const id = group.name ?? group.streams[0] ?? '';
+              const id = `${group.cluster?.name ?? ''} ${group.name ?? group.streams[0] ?? ''}`;
               const found = quorum(group.size, group.cluster);
               const furthest = found.replicas.reduce((most, replica) => (BigInt(replica.lag) > most ? BigInt(replica.lag) : most), 0n);
               const names = [...group.streams].sort((a, b) => Number(OF_BUCKET.test(a)) - Number(OF_BUCKET.test(b)));

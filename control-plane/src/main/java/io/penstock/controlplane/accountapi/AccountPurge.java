@@ -33,6 +33,7 @@ public class AccountPurge implements DueHandler {
             "share",
             "stream_share",
             "account_export",
+            "alert_rule",
             "edge_site",
             "issuance",
             "broker_user",

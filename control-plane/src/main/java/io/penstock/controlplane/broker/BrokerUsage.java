@@ -29,10 +29,13 @@ public class BrokerUsage {
             long memoryBytes,
             Long connections) {}
 
-    /** Empty when the broker cannot be asked. */
+    /** Empty when the broker, or one of the account's regions, cannot be asked. */
     public Optional<AccountUsage> of(String accountId) {
         try {
             JsonNode info = jetStream.call(accountId, "INFO", null);
+            if (!info.path("missing_regions").isEmpty()) {
+                return Optional.empty();
+            }
             List<String> names =
                     info.path("streams").asLong() == 0 ? List.of() : jetStream.streamNames(accountId, null);
             return Optional.of(new AccountUsage(

@@ -75,14 +75,16 @@ public final class Topology {
         return new Placed(info.at("/config/name").asText(), Math.max(1, replicas), cluster.isObject() ? cluster : null);
     }
 
+    /** Null when the streams are in several regions. */
     private static String clusterName(List<Placed> placed) {
-        return placed.stream()
+        List<String> names = placed.stream()
                 .map(one -> one.cluster() == null
                         ? null
                         : one.cluster().path("name").textValue())
                 .filter(name -> name != null && !name.isEmpty())
-                .findFirst()
-                .orElse(null);
+                .distinct()
+                .toList();
+        return names.size() == 1 ? names.getFirst() : null;
     }
 
     /** Counts of one node, gathered stream by stream. */
@@ -168,7 +170,10 @@ public final class Topology {
             return "? " + one.size();
         }
         String group = cluster.path("raft_group").asText("");
-        return group.isEmpty() ? "@ " + members(cluster) + " " + one.size() : "group " + group;
+        // Each region names its groups by itself.
+        return group.isEmpty()
+                ? "@ " + members(cluster) + " " + one.size()
+                : "group " + cluster.path("name").asText() + " " + group;
     }
 
     private static SortedSet<String> members(JsonNode cluster) {

@@ -91,19 +91,19 @@ public class FailoverResource {
 
     @GET
     @Requires(Permission.STREAMS_READ)
-    @Path("/{stream}/origin")
-    public Response origin(@PathParam("account") String account, @PathParam("stream") String stream) {
+    @Path("/{mirror}/origin")
+    public Response origin(@PathParam("account") String account, @PathParam("mirror") String stream) {
         return Response.ok(promotions.origin(access.find(account, stream, Permission.STREAMS_READ)))
                 .build();
     }
 
     @POST
     @Requires(Permission.STREAMS_WRITE)
-    @Path("/{stream}/actions/promote")
+    @Path("/{mirror}/actions/promote")
     @Consumes("application/json")
     public Response promote(
             @PathParam("account") String account,
-            @PathParam("stream") String stream,
+            @PathParam("mirror") String stream,
             @QueryParam("dry_run") boolean dryRun,
             byte[] body) {
         PromotionRequest form = bodies.read(body, PromotionRequest.class);

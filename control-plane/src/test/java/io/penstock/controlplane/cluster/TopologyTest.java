@@ -46,6 +46,17 @@ class TopologyTest {
     }
 
     @Test
+    void groupsOfOneNameInTwoRegionsStayApart() {
+        Topology.View view = Topology.of(
+                List.of(
+                        stream("A", 1, led("g1", "n1")),
+                        stream("B", 1, led("g1", "n2").replace("\"eu\"", "\"us\""))),
+                THREE);
+        assertThat(view.groups()).hasSize(2);
+        assertThat(view.name()).isNull();
+    }
+
+    @Test
     void showsNothingToAnAccountWithoutStreams() {
         Topology.View view = Topology.of(List.of(), THREE);
         assertThat(view.nodes()).isEmpty();
