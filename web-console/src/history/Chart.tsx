@@ -44,7 +44,7 @@ function Values({ points, spec }: { points: readonly Point[]; spec: ChartSpec })
     ]),
   ];
   return (
-    <details className="chart-values" onToggle={(event) => setOpen(event.currentTarget.open)}>
+    <details className="time-chart-values" onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>
         Values<span className="vh"> of {spec.title}</span>
       </summary>
@@ -68,10 +68,10 @@ export function Chart({ history, spec, untitled }: { history: MetricHistory; spe
   const latest = points.slice(-2).filter(isKnown).at(-1);
   const drawn = drawnLimit(points, spec.limit) !== null;
   return (
-    <figure className="chart" aria-label={spec.title}>
+    <figure className="time-chart" aria-label={spec.title}>
       <figcaption>
         {untitled ? null : <b>{spec.title}</b>}
-        <ul className="chart-legend">
+        <ul className="time-chart-legend">
           {spec.lines.map((line, i) => {
             const last = latest?.mean[i] ?? null;
             return (
@@ -90,7 +90,7 @@ export function Chart({ history, spec, untitled }: { history: MetricHistory; spe
       </figcaption>
       {points.some(isKnown) ? (
         <>
-          <div className="chart-plot">
+          <div className="time-chart-plot">
             <Suspense>
               <Plot points={points} spec={spec} />
             </Suspense>
@@ -98,7 +98,7 @@ export function Chart({ history, spec, untitled }: { history: MetricHistory; spe
           <Values points={points} spec={spec} />
         </>
       ) : (
-        <p className="chart-plot chart-none">Nothing was recorded in this time.</p>
+        <p className="time-chart-plot time-chart-none">Nothing was recorded in this time.</p>
       )}
     </figure>
   );

@@ -34,7 +34,7 @@ export function Charts({ subject, charts }: Props) {
   const shown = query.data;
   return (
     <>
-      <div className="toolbar chart-toolbar">
+      <div className="toolbar time-chart-toolbar">
         <PeriodPicker period={period} onChange={onPeriod} />
         {shown ? (
           <span className="small ink3">
@@ -47,7 +47,7 @@ export function Charts({ subject, charts }: Props) {
         {(history) => (
           <>
             <BoundNote subject={subject} history={history} />
-            <div className="charts">
+            <div className="time-charts">
               {charts.map((spec) => (
                 <Chart key={spec.title} history={history} spec={spec} />
               ))}

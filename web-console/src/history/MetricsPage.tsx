@@ -35,7 +35,7 @@ export function MetricsPage() {
       />
       <Charts subject={{ account: id }} charts={charts} />
       <Section title="In your own tools">
-        <div className="stack chart-export">
+        <div className="stack time-chart-export">
           <p className="ink2">
             Prometheus can scrape all accounts of the project {here.project.name}. It needs a{' '}
             <Link to="/accounts/$account/service-accounts" params={{ account: id }}>

@@ -1,10 +1,12 @@
 import { Area, AreaChart, CartesianGrid, ReferenceLine, Tooltip, XAxis, YAxis } from 'recharts';
+import { rate } from '../lib/format';
 import { usePrefs } from '../lib/prefs';
 import type { ChartSpec } from './specs';
 import { drawnLimit, highest, minuteOf, type Point, tickLabel, timeTicks } from './points';
 import { STROKES } from './strokes';
 
 const MOST_TICKS = 7;
+const TICK = { fill: 'var(--ink-3)' };
 
 /** A value between two gaps has no line, so it gets a dot. */
 function loneDot(points: readonly Point[], line: number, colour: string) {
@@ -18,7 +20,7 @@ function loneDot(points: readonly Point[], line: number, colour: string) {
 function Readout({ point, spec }: { point: Point | undefined; spec: ChartSpec }) {
   const { zone } = usePrefs();
   return (
-    <div className="chart-readout" role="status" hidden={!point}>
+    <div className="time-chart-readout" role="status" hidden={!point}>
       <b>{point ? minuteOf(point.time, zone) : null}</b>
       {spec.lines.map((line, i) => {
         const mean = point?.mean[i] ?? null;
@@ -59,12 +61,15 @@ export default function Plot({ points, spec }: { points: Point[]; spec: ChartSpe
         ticks={timeTicks(from, to, MOST_TICKS, zone)}
         tickFormatter={(time: number) => tickLabel(time, to - from, zone)}
         stroke="var(--line-2)"
+        tick={TICK}
       />
       <YAxis
         width={72}
         axisLine={false}
         tickLine={false}
+        tick={TICK}
         tickCount={4}
+        allowDecimals={spec.show === rate}
         tickFormatter={(value: number) => (value === 0 ? '0' : spec.show(value).replaceAll(' ', '\u00a0'))}
         {...(flat ? { domain: [0, 1], ticks: [0] } : {})}
       />

@@ -2,8 +2,6 @@ import type { Stream } from '../api/types';
 import type { State } from '../ui/StateMark';
 import { durationShort, parseDuration } from './duration';
 import { big, bytes, count } from './format';
-import { originsOf } from './origin-words';
-import { quorum } from './quorum';
 import { subjectsOverlap } from './subject';
 
 /** True for the stream that keeps a KV or object bucket, which is listed with the buckets. */
@@ -19,13 +17,6 @@ export function bucketOf(stream: string): string | null {
 
 export function streamTaking(subject: string, streams: readonly Stream[]): Stream | undefined {
   return streams.find((stream) => !stream.mirror && stream.subjects.some((kept) => subjectsOverlap(kept, subject)));
-}
-
-/** Null while every origin is being copied. */
-export function stalledWords(stream: Stream): string | null {
-  const stalled = originsOf(stream.status).filter((origin) => origin.state === 'stalled');
-  if (stalled.length === 0) return null;
-  return stream.mirror ? 'Mirror is stalled' : stalled.length === 1 ? 'A source is stalled' : `${count(stalled.length)} sources are stalled`;
 }
 
 /** "limits, 7 d", "work queue". */
@@ -66,22 +57,6 @@ export function fullness(stream: Stream): { percent: number; by: 'bytes' | 'mess
 export interface Finding {
   state: State;
   word: string;
-}
-
-/** What a stream's figures say by themselves; steady when nothing needs a look. */
-export function streamFinding(stream: Stream): Finding {
-  const full = fullness(stream);
-  const replicas = quorum(stream.num_replicas, stream.cluster);
-  if (replicas.state === 'lost') return { state: 'fault', word: 'No quorum: writing is refused' };
-  if (stream.sealed) return { state: 'held', word: 'Sealed' };
-  if (stream.discard === 'new' && full && full.percent >= 100) return { state: 'fault', word: 'Full: publishing is refused' };
-  const stalled = stalledWords(stream);
-  if (stalled) return { state: 'fault', word: stalled };
-  if (stream.discard === 'new' && full && full.percent >= 80) {
-    return { state: 'watch', word: `${Math.floor(full.percent)}% full: new messages are refused at 100%` };
-  }
-  if (replicas.state === 'bare') return { state: 'watch', word: 'No replica to spare' };
-  return { state: 'steady', word: 'Works' };
 }
 
 export function filtersOf(consumer: { filter_subject?: string; filter_subjects?: string[] }): string[] {

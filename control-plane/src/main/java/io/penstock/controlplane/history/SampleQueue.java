@@ -56,10 +56,11 @@ class SampleQueue {
 
     private Optional<Task> lease(String condition, Object value, Instant now, Duration length) {
         Instant until = now.plus(length);
+        // Without `materialized`, PostgreSQL may run the subquery for each row of the table and lease them all.
         List<?> rows = tenancy.worker(() -> database.createNativeQuery(
-                        "update sample_task t set leased_until = ?2, woken = false, quiet_until = null from"
-                                + " (select account_id, quiet_until from sample_task where leased_until <= ?1 and "
-                                + condition + " order by next_at limit 1 for update skip locked) due"
+                        "with due as materialized (select account_id, quiet_until from sample_task where leased_until <= ?1 and "
+                                + condition + " order by next_at limit 1 for update skip locked)"
+                                + " update sample_task t set leased_until = ?2, woken = false, quiet_until = null from due"
                                 + " where t.account_id = due.account_id"
                                 + " returning t.account_id, t.org_id, t.large, t.failures, due.quiet_until")
                 .setParameter(1, now)

@@ -140,6 +140,20 @@ class HistoryTest {
     }
 
     @Test
+    void aWorkerLeasesOneAccountHoweverManyAreDue() {
+        Tenant.signedUp(base, "due");
+        Instant later = now.plus(Duration.ofHours(2));
+
+        SampleQueue.Task task = queue.take(false, later).orElseThrow();
+
+        List<?> leased = tenancy.worker(
+                () -> database.createNativeQuery("select account_id from sample_task where leased_until = ?1")
+                        .setParameter(1, task.leasedUntil())
+                        .getResultList());
+        assertThat(leased).singleElement().isEqualTo(task.accountId());
+    }
+
+    @Test
     void anIdleAccountRestsUntilAClientConnects() {
         record(now.minus(Duration.ofDays(1)), 0, 0);
         record(now.minus(Duration.ofMinutes(5)), 0, 0);
