@@ -44,7 +44,12 @@ async function run(example: string): Promise<void> {
 
 /** A real nats-server with the stream that the guide moves in. */
 async function oldServer(): Promise<string> {
-  const settings = ['listen: "127.0.0.1:-1"', 'jetstream { store_dir: old }', 'pid_file: old.pid', 'ports_file_dir: "."'];
+  const settings = [
+    'listen: "127.0.0.1:-1"',
+    'jetstream { store_dir: old }',
+    'pid_file: old.pid',
+    'ports_file_dir: "."',
+  ];
   writeFileSync(join(work, 'old.conf'), settings.join('\n'));
   const server = spawn('nats-server', ['-c', 'old.conf'], { cwd: work, stdio: 'ignore' });
   stopOldServer = () => server.kill();
@@ -66,7 +71,7 @@ test.beforeAll(async ({ browser }) => {
     ...process.env,
     NATS_CONTEXT: '',
     NATS_URL: addresses().client,
-    LEAF_URL: (addresses() as { leaf?: string }).leaf,
+    LEAF_URL: addresses().leaf,
     NATS_CREDS: reader.creds,
     NATS_TIMEOUT: '20s',
     PENSTOCK_ENDPOINT: addresses().console,
