@@ -122,14 +122,16 @@ public class SampleReader {
 
     private Optional<Traffic> traffic(String accountId) {
         try {
-            return Optional.of(new Traffic(traffic.read(accountId).nodes().stream()
+            AccountTraffic.Reading reading = traffic.read(accountId);
+            List<Traffic.Node> nodes = reading.nodes().stream()
                     .map(node -> new Traffic.Node(
                             node.serverId(),
                             node.since(),
                             node.connections(),
                             node.leafLinks(),
                             new Traffic.Counts(node.inMessages(), node.inBytes(), node.outMessages(), node.outBytes())))
-                    .toList()));
+                    .toList();
+            return Optional.of(new Traffic(nodes, reading.missingNodes().isEmpty()));
         } catch (ProblemException unanswered) {
             return Optional.empty();
         }

@@ -3,8 +3,12 @@ package io.penstock.controlplane.sample;
 import java.time.Instant;
 import java.util.List;
 
-/** An account's connections and traffic on the nodes that answered, without the control plane's own. */
-public record Traffic(List<Node> nodes) {
+/**
+ * An account's connections and traffic on the nodes that answered, without the control plane's own.
+ *
+ * @param complete false when a node that has the account did not answer
+ */
+public record Traffic(List<Node> nodes, boolean complete) {
     /**
      * One node's figures.
      *

@@ -67,6 +67,6 @@ public final class Infos {
                 true,
                 streams.length,
                 json("{'storage':1000,'memory':0}"),
-                Optional.of(new Traffic(nodes)));
+                Optional.of(new Traffic(nodes, true)));
     }
 }
