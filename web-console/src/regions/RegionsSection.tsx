@@ -48,11 +48,11 @@ export function RegionsSection(props: { account: Account; blocked: string | null
   const write = useChangeRegions(account);
   const [asked, setAsked] = useState<{ region: string; step: Step } | null>(null);
   if (regions.length < 2) return null;
-  const use = (name: string): string =>
+  const roleOf = (name: string): string =>
     name === account.home_region ? 'Home' : account.regions.includes(name) ? 'Open' : 'Closed';
   const columns: Column<Region>[] = [
     { id: 'name', header: 'Region', cellClassName: 'mono', cell: ({ name }) => name },
-    { id: 'use', header: 'Use', cell: ({ name }) => use(name) },
+    { id: 'use', header: 'Use', cell: ({ name }) => roleOf(name) },
     {
       id: 'state',
       header: 'State',
