@@ -2,6 +2,7 @@ import type { AccountOverview, ConsumerSummary, Health, SampleInfo, StreamSummar
 import type { Consumer, Stream } from '../src/api/types';
 import type { MetricHistory } from '../src/history/api';
 import { parseDuration } from '../src/lib/duration';
+import { originsOf } from '../src/lib/origin-words';
 import { quorum } from '../src/lib/quorum';
 import { filtersOf, keepsBucket } from '../src/lib/stream-words';
 import { type Answer, type Call, pageOf, Refusal } from './call';
@@ -64,8 +65,9 @@ function judge(consumer: Consumer): ConsumerSummary {
 function problemsOf(stream: Stream): Health[] {
   const { state } = quorum(stream.num_replicas, stream.cluster);
   if (state === 'lost') return [{ state: 'fault', reason: 'no_quorum', message: 'No quorum: writing is refused' }];
-  if (stream.status?.mirror?.state === 'stalled')
-    return [{ state: 'fault', reason: 'origin_stalled', message: 'Mirror is stalled' }];
+  if (originsOf(stream.status).some((origin) => origin.state === 'stalled')) {
+    return [{ state: 'fault', reason: 'origin_stalled', message: stream.mirror ? 'Mirror is stalled' : 'A source is stalled' }];
+  }
   return state === 'bare' ? [{ state: 'watch', reason: 'no_spare_replica', message: 'No replica to spare' }] : [];
 }
 

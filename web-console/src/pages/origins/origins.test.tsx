@@ -24,7 +24,7 @@ it('puts a stalled source first, with its reason', async () => {
   open(`${A}/streams/EVERYTHING`);
   const [, first] = (await screen.findByLabelText('Origins of EVERYTHING')).querySelectorAll('tr');
   expect(first?.textContent).toMatch(/ARRIVALS.*Stalled.*does not answer.*18 min/);
-  expect(screen.getByText('A source is stalled')).toBeTruthy();
+  expect(await screen.findByText('A source is stalled')).toBeTruthy();
   expect(screen.queryByText(/Publishing to EVERYTHING is refused/)).toBeNull();
 });
 

@@ -66,7 +66,7 @@ it('says what failed with code and request id, and reads again on a press', asyn
 it('keeps a filter that matches nothing in sight, with the closest name', async () => {
   renderApp(`${A}/streams?q=ordr`, freightState());
   expect(await screen.findByText('No stream matches')).toBeTruthy();
-  expect(screen.getByRole('link', { name: 'ORDERS' })).toBeTruthy();
+  expect(await screen.findByRole('link', { name: 'ORDERS' })).toBeTruthy();
   expect(screen.getByRole('button', { name: 'Remove filter name or subject' })).toBeTruthy();
 });
 
