@@ -169,6 +169,23 @@ test('a stream is made in the home region and mirrored to the other', async ({ o
   await expect(close).rejects.toThrow(/state_conflict.*ORDERS_WEST/);
 });
 
+test('streams are made in a region that no client of the account has used', async ({ stranger }) => {
+  const { project_id: project } = await stranger.call<{ project_id: string }>('GET', `/accounts/${stranger.account}`);
+  for (const [name, placement] of [
+    ['placed', { placement: { cluster: 'west' } }],
+    ['moved', {}],
+  ] as const) {
+    const wish = { name, regions: ['east', 'west'] };
+    const { id } = await stranger.call<{ id: string }>('POST', `/projects/${project}/accounts`, wish);
+    await expect.poll(() => stranger.call('GET', `/accounts/${id}`)).toMatchObject({ sync: { state: 'synced' } });
+    // The control plane's connection is in east from here on.
+    await stranger.call('GET', `/accounts/${id}/streams`);
+    if (name === 'moved') await stranger.call('PATCH', `/accounts/${id}`, { home_region: 'west' });
+    const made = await stranger.call('POST', `/accounts/${id}/streams`, { name: 'FIRST', ...placement });
+    expect(made, name).toMatchObject({ region: 'west' });
+  }
+});
+
 test('the service goes on when the home region is killed', async ({ owner, browser }) => {
   revokedMeanwhile = await issue(owner, 'former');
   await untilSynced(owner);
