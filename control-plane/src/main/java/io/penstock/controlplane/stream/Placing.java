@@ -1,6 +1,6 @@
 package io.penstock.controlplane.stream;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.broker.JetStream;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
@@ -29,35 +29,14 @@ class Placing {
      *
      * @param open the account's regions, its home first
      */
-    JetStream forNew(String account, List<Region> open, ObjectNode config) {
+    JetStream forNew(List<Region> open, JsonNode config) {
         if (!regions.several()) {
             return jetStream;
         }
         String asked = config.at("/placement/cluster").asText();
         Region region = asked.isEmpty() ? open.getFirst() : among(open, asked, "placement.cluster");
         health.requireUp(region, "Place the stream in another region of the account, or try again when it is back.");
-        if (!asked.isEmpty() || open.size() == 1) {
-            return jetStream;
-        }
-        JetStream home = jetStream.in(region.name());
-        if (!succeeds(() -> home.call(account, "INFO", null))) {
-            // A region hears its prefix only once it has loaded the account, which a placed request makes it do.
-            ObjectNode placed = config.deepCopy();
-            placed.withObjectProperty("placement").put("cluster", region.name());
-            boolean _ = succeeds(() ->
-                    jetStream.check(account, "CREATE." + config.path("name").asText(), placed));
-        }
-        return home;
-    }
-
-    /** A refusal is not passed on: the request that follows gets its own. */
-    private static boolean succeeds(Runnable request) {
-        try {
-            request.run();
-            return true;
-        } catch (ProblemException refused) {
-            return false;
-        }
+        return jetStream.in(region.name());
     }
 
     /** The open region of this name, or a refusal of the field that names it. */

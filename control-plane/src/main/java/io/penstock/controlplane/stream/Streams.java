@@ -92,7 +92,7 @@ public class Streams {
     }
 
     Found create(String account, StreamAccess.Ground ground, Wish wish) {
-        JetStream there = placing.forNew(account, ground.regions(), wish.config());
+        JetStream there = placing.forNew(ground.regions(), wish.config());
         toReplace(account, ground, wish).ifPresent(deleted -> {
             // The deleted stream is lost for good, so the broker must be willing to make the new one.
             checks.through(there).replace(account, wish.forBroker(), jetStream.stream(account, wish.name()));
@@ -117,7 +117,7 @@ public class Streams {
 
     /** The stream as {@link #create} would make it, or the refusal that it would get. */
     Found tryCreate(String account, StreamAccess.Ground ground, Wish wish) {
-        StreamChecks there = checks.through(placing.forNew(account, ground.regions(), wish.config()));
+        StreamChecks there = checks.through(placing.forNew(ground.regions(), wish.config()));
         JsonNode config = toReplace(account, ground, wish).isPresent()
                 ? there.replace(account, wish.forBroker(), jetStream.stream(account, wish.name()))
                 : there.create(account, wish.forBroker());

@@ -140,6 +140,16 @@ class RegionsTest {
     }
 
     @Test
+    void aRegionLoadsTheAccountWhenItIsAskedByItsPrefix() {
+        assertThat(eastRegion
+                        .connect("B")
+                        .api("west", "STREAM.CREATE.S", config("S", "'subjects':['s']"))
+                        .at("/cluster/name")
+                        .asText())
+                .isEqualTo("west");
+    }
+
+    @Test
     void namesAndSubjectsAreCheckedAgainstOtherRegions() {
         west.stream("S", "'subjects':['s.*']");
         assertThat(east.stream("S", "'subjects':['s.*']").at("/cluster/name").asText())

@@ -45,10 +45,10 @@ final class RegionCalls {
     private static final String SEAL = INBOX + "call";
     private static final String QUEUE = "_sys_";
 
-    /** So many calls of an account wait, and so long, until this region knows of their inbox. */
+    /** So many calls of an account wait, and so long, for their inbox or for another region to load the account. */
     private static final int MAX_EARLY_CALLS = 64;
 
-    private static final long INBOX_NANOS = 2_000_000_000L;
+    private static final long WAIT_NANOS = 2_000_000_000L;
 
     /** What a region is asked. */
     record Request(String subject, String reply, byte[] headers, byte[] body, MessageOrigin origin) {
@@ -84,12 +84,14 @@ final class RegionCalls {
 
     private final GroupHost control;
     private final OtherRegions others;
+    private final RegionRpc rpc;
     private final String own;
 
     /** By account, then by region; under the empty name the one that hears calls. */
     private final Map<String, Map<String, InternalClient.InternalSubscription>> subscriptions = new HashMap<>();
 
-    RegionCalls(GroupHost control, OtherRegions others) {
+    RegionCalls(GroupHost control, OtherRegions others, RegionRpc rpc) {
+        this.rpc = rpc;
         this.control = control;
         this.others = others;
         this.own = control.options().region();
@@ -113,8 +115,8 @@ final class RegionCalls {
                         CALL + Subjects.fromUtf8(own), message -> receive(account, client, early, message)));
         Stream.concat(Stream.of(own), others.names().stream()).forEach(region -> {
             String prefix = "$JS.region-" + Subjects.fromUtf8(region) + ".API.";
-            InternalClient.InternalHandler handler =
-                    message -> addressed(client, region, API + message.subject().substring(prefix.length()), message);
+            InternalClient.InternalHandler handler = message -> addressed(
+                    account, client, early, region, API + message.subject().substring(prefix.length()), message);
             open.computeIfAbsent(region, _ -> client.subscribeQueue(prefix + ">", QUEUE, handler));
         });
     }
@@ -172,9 +174,17 @@ final class RegionCalls {
 
     /** The client's node announces its inbox and another node forwards its request, so the request can arrive first. */
     private void awaitInbox(InternalClient client, ApiCall call, AtomicInteger early) {
+        awaitInterest(client, call.reply(), () -> {
+            early.decrementAndGet();
+            call.account().requests().submit(call);
+        });
+    }
+
+    /** Runs {@code next} on the control loop once the subject has a subscriber, or after the wait. */
+    private void awaitInterest(InternalClient client, String subject, Runnable next) {
         CompletableFuture<Void> ready = new CompletableFuture<>();
-        GroupLoop.Timer timeout = control.loop().schedule(INBOX_NANOS, () -> ready.complete(null));
-        InternalClient.InternalSubscription watch = client.watchInterest(call.reply(), present -> {
+        GroupLoop.Timer timeout = control.loop().schedule(WAIT_NANOS, () -> ready.complete(null));
+        InternalClient.InternalSubscription watch = client.watchInterest(subject, present -> {
             if (present) {
                 ready.complete(null);
             }
@@ -182,8 +192,7 @@ final class RegionCalls {
         var _ = ready.thenRun(() -> control.execute(() -> {
             timeout.cancel();
             watch.close();
-            early.decrementAndGet();
-            call.account().requests().submit(call);
+            next.run();
         }));
     }
 
@@ -199,23 +208,63 @@ final class RegionCalls {
     }
 
     /** A client asks one region by its prefix; on its event loop. The prefix does not get it around a denied subject. */
-    private void addressed(InternalClient client, String region, String subject, InboundMessage message) {
+    private void addressed(
+            HostedAccount account,
+            InternalClient client,
+            AtomicInteger early,
+            String region,
+            String subject,
+            InboundMessage message) {
         MessageOrigin origin = message.origin();
         boolean allowed = !subject.startsWith("$", API.length())
                 && new PublishRights(false, List.of(), origin.rights().deny()).allows(subject);
         Request request =
                 new Request(subject, message.reply(), Messages.headers(message), Messages.payload(message), origin);
-        boolean sent =
-                allowed && reachable(region) && client.publish(call(region), SEAL, Headers.NONE, request.encode());
-        if (!sent && request.reply != null) {
-            if (!allowed || ApiSubjects.asksForMessages(subject)) {
-                client.noResponders(message.subject(), request.reply);
+        String asked = message.subject();
+        if (!allowed) {
+            refuse(client, asked, request, null);
+        } else if (!reachable(region)) {
+            refuse(client, asked, request, region);
+        } else if (!client.publish(call(region), SEAL, Headers.NONE, request.encode())) {
+            if (early.incrementAndGet() <= MAX_EARLY_CALLS) {
+                control.execute(() -> loadAndSend(account, client, early, region, asked, request));
             } else {
-                String type = ResponseTypes.of(subject.split("\\.", -1));
-                client.publish(request.reply, null, Headers.NONE, Responder.error(type, unreachable(region)));
+                early.decrementAndGet();
+                refuse(client, asked, request, region);
             }
         }
         client.flush();
+    }
+
+    /** A region hears an account's requests only once it has loaded the account. */
+    private void loadAndSend(
+            HostedAccount account,
+            InternalClient client,
+            AtomicInteger early,
+            String region,
+            String asked,
+            Request request) {
+        rpc.ask(region, RegionChanges.LOAD, account.name(), Boolean.class, WAIT_NANOS, _ -> {});
+        awaitInterest(client, call(region), () -> {
+            early.decrementAndGet();
+            if (!client.publish(call(region), SEAL, Headers.NONE, request.encode())) {
+                refuse(client, asked, request, region);
+            }
+            client.flush();
+        });
+    }
+
+    /** @param away the region that did not take the request, or null when the client may not send it */
+    private static void refuse(InternalClient client, String asked, Request request, String away) {
+        if (request.reply == null) {
+            return;
+        }
+        if (away == null || ApiSubjects.asksForMessages(request.subject)) {
+            client.noResponders(asked, request.reply);
+        } else {
+            String type = ResponseTypes.of(request.subject.split("\\.", -1));
+            client.publish(request.reply, null, Headers.NONE, Responder.error(type, unreachable(away)));
+        }
     }
 
     // --- asking ---------------------------------------------------------------------------------------------------

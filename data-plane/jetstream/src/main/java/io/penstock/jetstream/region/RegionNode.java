@@ -55,7 +55,7 @@ public final class RegionNode {
         rpc = new RegionRpc(control, settings.system());
         others = new OtherRegions(hosts, own, settings.view(), rpc, file);
         announcer = new Announcer(control, own, rpc);
-        calls = new RegionCalls(control, others);
+        calls = new RegionCalls(control, others, rpc);
         RegionChanges changes = new RegionChanges(control.options().region(), own, others, calls, rpc, announcer);
         hosts.catalog(new RegionCatalog(hosts.catalog(), own, others, calls, changes));
         hosts.census(new RegionCensus(control, hosts.census(), own, others, rpc));
