@@ -6,7 +6,7 @@ export class Program {
   constructor(
     private readonly account: string,
     private readonly secret: string,
-    readonly tokenId: string,
+    private readonly tokenId: string,
   ) {}
 
   static async of(who: Tenant, scopes: string[]): Promise<Program> {
@@ -18,6 +18,12 @@ export class Program {
       organization_id,
     });
     return new Program(who.account, made.secret, made.token.id);
+  }
+
+  async revoke(owner: Tenant): Promise<void> {
+    const { csrf_token } = await owner.call<{ csrf_token: string }>('GET', '/me');
+    const headers = { 'X-CSRF-Token': csrf_token, Origin: addresses().console };
+    await expect(await owner.page.request.delete(`${addresses().api}/me/tokens/${this.tokenId}`, { headers })).toBeOK();
   }
 
   /** A call below the account. */

@@ -106,11 +106,12 @@ test('tails count exactly what they drop, show no management traffic, and end wi
   await expect.poll(() => (client.publish('ready'), ofAll.counted)).toBeGreaterThan(0);
   const unicode = headers();
   unicode.set('City', 'Köln');
-  await expect
-    .poll(() => (client.publish('last', '', { headers: unicode }), ofAll.messages.at(-1)?.subject), {
-      intervals: [1000],
-    })
-    .toBe('last');
+  // Once the last message sent is shown, all before it are counted.
+  await expect(async () => {
+    const mark = crypto.randomUUID();
+    client.publish('last', mark, { headers: unicode });
+    await expect.poll(() => ofAll.messages.at(-1)?.payload.data, { timeout: 3_000 }).toBe(mark);
+  }).toPass();
   expect(ofAll.messages.at(-1)?.headers).toEqual({ City: ['Köln'] });
   const before = ofAll.counted;
 
@@ -119,7 +120,7 @@ test('tails count exactly what they drop, show no management traffic, and end wi
   await expect.poll(() => [ofAll.counted - before, ofStream.counted]).toEqual([3000, 1000]);
   expect(ofStream.last?.dropped).toBeGreaterThan(0);
 
-  await shop.call('PATCH', `/me/tokens/${watcher.tokenId}`, { disabled: true });
+  await watcher.revoke(shop);
   await expect
     .poll(() => [ofAll.last?.end?.code, ofStream.last?.end?.code])
     .toEqual(['token_revoked', 'token_revoked']);

@@ -57,7 +57,9 @@ test('upload and download an object', async ({ shop }) => {
   await answered();
 
   const client = await shop.connect();
-  await (await new Objm(client).open('invoices')).putBlob({ name: 'by client' }, content.subarray(0, 200_000));
+  await (
+    await new Objm(jetstream(client, { timeout: 60_000 })).open('invoices')
+  ).putBlob({ name: 'by client' }, content.subarray(0, 200_000));
   await page.getByLabel('Filter by name').fill('CLIENT');
   const theirs = await downloaded(page, () => page.getByRole('button', { name: 'Download by client' }).click());
   expect(theirs.equals(content.subarray(0, 200_000))).toBe(true);
@@ -126,7 +128,11 @@ test('browsing, searching, exporting and tailing never change a work queue', asy
 
 test('a key is found by its name or a part of it, with its changes', async ({ shop }) => {
   const client = await shop.connect();
-  const bucket = await new Kvm(client).create('carts', { history: 5, max_bytes: 2_000_000, timeout: 60_000 });
+  const bucket = await new Kvm(jetstream(client, { timeout: 60_000 })).create('carts', {
+    history: 5,
+    max_bytes: 2_000_000,
+    timeout: 60_000,
+  });
   await Promise.all(Array.from({ length: 1000 }, (_, n) => bucket.put(`user.u${n}`, '{"items":1}')));
 
   const page = await shop.goto('/kv/carts?q=user.u99');
