@@ -43,7 +43,10 @@ export function safely(client: NatsConnection) {
       return js.consumers.get(stream, name);
     },
     async publish(subject: string, times: number) {
-      await Promise.all(Array.from({ length: times }, () => js.publish(subject, 'order')));
+      // A leader may change meanwhile. The id lets a repeated message be stored once.
+      const store = (msgID: string) =>
+        expect(() => js.publish(subject, 'order', { msgID, timeout: 5_000 })).toPass({ timeout: 60_000 });
+      await Promise.all(Array.from({ length: times }, () => store(crypto.randomUUID())));
     },
   };
 }

@@ -76,7 +76,8 @@ test('a healthy production account has no finding, and an alert fires and recove
   const worker = await make.consumer('HELLO', 'worker');
   const bucket = await new Kvm(make.js).create('settings', { replicas: 3, timeout: 60_000 });
   const watch = await bucket.watch();
-  for (const value of ['a', 'b', 'c']) await bucket.put('mode', value);
+  for (const value of ['a', 'b', 'c'])
+    await expect(() => bucket.put('mode', value, { timeout: 5_000 })).toPass({ timeout: 60_000 });
   await (await new Objm(make.js).create('files', { replicas: 3 })).putBlob({ name: 'a' }, Buffer.from('a'));
   await make.publish('hello.world', 20);
   await (await make.js.consumers.get('HELLO')).next();

@@ -9,6 +9,7 @@ import io.penstock.controlplane.advisor.Target;
 import io.penstock.controlplane.sample.ConsumerSample;
 import io.penstock.controlplane.sample.Sample;
 import io.penstock.controlplane.sample.StreamSample;
+import io.penstock.controlplane.sample.Traffic;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -66,7 +67,10 @@ enum Metric {
             case STORAGE_BYTES -> stored(sample.sample(), "storage");
             case MEMORY_BYTES -> stored(sample.sample(), "memory");
             case CONNECTIONS ->
-                sample.sample().traffic().map(traffic -> new Reading(traffic.connections(), connectionLimit));
+                sample.sample()
+                        .traffic()
+                        .filter(Traffic::complete)
+                        .map(traffic -> new Reading(traffic.connections(), connectionLimit));
             case STREAM_BYTES -> ofStream(sample, target, "bytes", "max_bytes");
             case STREAM_MESSAGES -> ofStream(sample, target, "messages", "max_msgs");
             case CONSUMER_LAG -> consumer(sample, target).map(one -> new Reading(one.lagMessages(), 0));
