@@ -502,6 +502,10 @@ public final class ProtocolParser implements ParsedMessage {
     }
 
     private boolean isCanonical(byte[] bytes, boolean withHeaders) {
+        if (withHeaders && headerLength == 0) {
+            // An empty header block is sent on as none, so the line must lose its size.
+            return false;
+        }
         int last = tokens - 1;
         for (int i = 1; i < last; i++) {
             if (bytes[tokenEnd[i]] != ' ' || tokenStart[i + 1] != tokenEnd[i] + 1) {

@@ -36,7 +36,6 @@ public final class SystemConnection implements NodeClaims {
     private static final int PINGS_UNANSWERED = 3;
 
     private static final String AUDIT_EVENTS = "$SYS.ACCOUNT.*.JS.AUDIT";
-    private static final Predicate<byte[]> ANY = reply -> true;
 
     /** @param eventQueue the queue group for events; null when this is the only region */
     record Target(String region, List<String> urls, String eventQueue) {
@@ -159,7 +158,8 @@ public final class SystemConnection implements NodeClaims {
         Set<String> found = new HashSet<>();
         Connection open = open();
         found.add(open.getServerInfo().getServerId());
-        for (byte[] body : gather(open, "$SYS.REQ.SERVER.PING.IDZ", ownNodes, ANY, Integer.MAX_VALUE, PING_LIMIT)) {
+        for (byte[] body :
+                gather(open, "$SYS.REQ.SERVER.PING.IDZ", ownNodes, _ -> true, Integer.MAX_VALUE, PING_LIMIT)) {
             String id = replies.nodeId(body);
             if (id != null) {
                 found.add(id);
@@ -170,7 +170,8 @@ public final class SystemConnection implements NodeClaims {
 
     /** The figures of the nodes that answer, sorted by name. */
     public List<NodeCapacity> capacities() {
-        return gather(open(), "$SYS.REQ.SERVER.PING.STATSZ", ownNodes, ANY, Integer.MAX_VALUE, PING_LIMIT).stream()
+        return gather(open(), "$SYS.REQ.SERVER.PING.STATSZ", ownNodes, _ -> true, Integer.MAX_VALUE, PING_LIMIT)
+                .stream()
                 .flatMap(body -> replies.capacity(body).stream())
                 .sorted(Comparator.comparing(NodeCapacity::name))
                 .toList();
@@ -207,7 +208,7 @@ public final class SystemConnection implements NodeClaims {
         byte[] body = jwt.getBytes(StandardCharsets.US_ASCII);
         Duration limit = config.sync().pushTimeout();
         // A change also reaches other regions through the gateways. Their own connections wait for their answers.
-        Predicate<byte[]> own = target.alone() ? ANY : reply -> replies.isFromCluster(reply, target.region());
+        Predicate<byte[]> own = target.alone() ? _ -> true : reply -> replies.isFromCluster(reply, target.region());
         Outcome outcome =
                 replies.outcome(expected, gather(open(), subject, body, own, Math.max(1, expected.size()), limit));
         if (!outcome.complete()) {
@@ -221,7 +222,14 @@ public final class SystemConnection implements NodeClaims {
     public List<String> lookup(String accountPublicKey) {
         String subject = "$SYS.REQ.ACCOUNT." + accountPublicKey + ".CLAIMS.LOOKUP";
         int expected = Math.max(1, nodes.size());
-        return gather(open(), subject, ownNodes, ANY, expected, config.sync().pushTimeout()).stream()
+        return gather(
+                        open(),
+                        subject,
+                        ownNodes,
+                        _ -> true,
+                        expected,
+                        config.sync().pushTimeout())
+                .stream()
                 .map(body -> new String(body, StandardCharsets.US_ASCII))
                 .toList();
     }

@@ -80,6 +80,15 @@ class ClientProtocolTest {
     }
 
     @Test
+    void anEmptyHeaderBlockIsDeliveredAsNone() throws Exception {
+        try (RawClient client = server.open()) {
+            client.send("CONNECT {\"verbose\":false,\"headers\":true}\r\n");
+            assertThat(client.exchange("SUB foo 1\r\nHPUB foo r 0 2\r\nhi\r\nHPUB foo 0 0\r\n\r\n"))
+                    .isEqualTo("MSG foo 1 r 2\r\nhi\r\nMSG foo 1 0\r\n\r\n");
+        }
+    }
+
+    @Test
     void confirmsEveryOperationOfVerboseClients() throws Exception {
         try (RawClient client = server.open()) {
             client.send("CONNECT {}\r\n");
