@@ -56,8 +56,13 @@ async function slowWorker(client: NatsConnection): Promise<void> {
   const make = safely(client);
   const consumer = await make.consumer('JOBS', 'slow', { ack_wait: nanos(500), filter_subject: 'jobs.slow' });
   await make.publish('jobs.slow', 10);
-  const first = await Array.fromAsync(await consumer.fetch({ max_messages: 10, expires: 60_000 }));
-  await Array.fromAsync(await consumer.fetch({ max_messages: 10, expires: 60_000 }));
+  const pull = async () => {
+    const messages = [];
+    for await (const message of await consumer.fetch({ max_messages: 10, expires: 60_000 })) messages.push(message);
+    return messages;
+  };
+  const first = await pull();
+  await pull();
   await work(200);
   await Promise.all(first.map((message) => message.ackAck({ timeout: 60_000 })));
 }

@@ -1,12 +1,11 @@
 import { Menu } from '@mantine/core';
 import { IconPencil, IconSend, IconTrash, IconWashDrycleanOff } from '@tabler/icons-react';
 import { Link, useNavigate, useParams, useSearch } from '@tanstack/react-router';
-import { useId, useState } from 'react';
+import { lazy, Suspense, useId, useState } from 'react';
 import { useQuery } from '../../api/use-query';
 import { api, dryBody, newIdempotencyKey } from '../../api/client';
 import { asApiError } from '../../api/error';
 import { useStreamHealth } from '../../api/health';
-import { StreamCharts } from '../../history/StreamCharts';
 import { useRefresh, useStream } from '../../api/queries';
 import { useCluster } from '../../api/resources';
 import type { Stream } from '../../api/types';
@@ -36,18 +35,22 @@ import { Loading, Note, Reconnecting } from '../../ui/states';
 import { noteDone } from '../../ui/done-notes';
 import { emptyDraft } from '../../lib/messages/draft';
 import { exampleSubject } from '../../lib/snippets';
-import { PublishDialog, type Publishing } from '../messages/PublishDialog';
+import type { Publishing } from '../messages/PublishDialog';
 import { OriginsSection } from '../origins/OriginsSection';
-import { CountersTab } from '../schedules/CountersTab';
-import { SchedulesTab } from '../schedules/SchedulesTab';
-import { ConfigTab } from './ConfigTab';
-import { ConsumersTab } from './ConsumersTab';
-import { HistoryTab } from './HistoryTab';
 import { MessagesTab } from './MessagesTab';
 import { PurgeDialog } from './PurgeDialog';
-import { SharingTab } from './SharingTab';
 import { StreamGauge } from './StreamGauge';
-import { SubjectsTab } from './SubjectsTab';
+
+// The page opens on its messages, and the rest would take it over the first route's budget.
+const CountersTab = lazy(async () => ({ default: (await import('../schedules/CountersTab')).CountersTab }));
+const SchedulesTab = lazy(async () => ({ default: (await import('../schedules/SchedulesTab')).SchedulesTab }));
+const ConfigTab = lazy(async () => ({ default: (await import('./ConfigTab')).ConfigTab }));
+const ConsumersTab = lazy(async () => ({ default: (await import('./ConsumersTab')).ConsumersTab }));
+const HistoryTab = lazy(async () => ({ default: (await import('./HistoryTab')).HistoryTab }));
+const SharingTab = lazy(async () => ({ default: (await import('./SharingTab')).SharingTab }));
+const SubjectsTab = lazy(async () => ({ default: (await import('./SubjectsTab')).SubjectsTab }));
+const StreamCharts = lazy(async () => ({ default: (await import('../../history/StreamCharts')).StreamCharts }));
+const PublishDialog = lazy(async () => ({ default: (await import('../messages/PublishDialog')).PublishDialog }));
 
 const TABS = { Messages: undefined, Consumers: 'consumers', Metrics: 'metrics', Subjects: 'subjects', Schedules: 'schedules', Counters: 'counters', Sharing: 'sharing', Config: 'config', History: 'history' } as const;
 type TabName = keyof typeof TABS;
@@ -220,14 +223,16 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
       />
       <div role="tabpanel" style={{ paddingBottom: 22 }} id={`${id}-panel`} aria-labelledby={`${id}-${tab}`}>
         {tab === 'Messages' ? <MessagesTab account={account} stream={stream} search={search} onPublish={setPublishing} /> : null}
-        {tab === 'Consumers' ? <ConsumersTab account={account} stream={stream} /> : null}
-        {tab === 'Metrics' ? <StreamCharts accountId={account} stream={name} /> : null}
-        {tab === 'Subjects' ? <SubjectsTab account={account} stream={stream} /> : null}
-        {tab === 'Schedules' ? <SchedulesTab stream={stream} /> : null}
-        {tab === 'Counters' ? <CountersTab stream={stream} /> : null}
-        {tab === 'Sharing' ? <SharingTab account={account} stream={stream} /> : null}
-        {tab === 'Config' ? <ConfigTab account={account} stream={stream} /> : null}
-        {tab === 'History' ? <HistoryTab account={account} stream={stream} /> : null}
+        <Suspense>
+          {tab === 'Consumers' ? <ConsumersTab account={account} stream={stream} /> : null}
+          {tab === 'Metrics' ? <StreamCharts accountId={account} stream={name} /> : null}
+          {tab === 'Subjects' ? <SubjectsTab account={account} stream={stream} /> : null}
+          {tab === 'Schedules' ? <SchedulesTab stream={stream} /> : null}
+          {tab === 'Counters' ? <CountersTab stream={stream} /> : null}
+          {tab === 'Sharing' ? <SharingTab account={account} stream={stream} /> : null}
+          {tab === 'Config' ? <ConfigTab account={account} stream={stream} /> : null}
+          {tab === 'History' ? <HistoryTab account={account} stream={stream} /> : null}
+        </Suspense>
       </div>
       {replicas.state === 'solo' || replicas.state === 'unknown' ? null : (
         <Section
@@ -242,7 +247,7 @@ function Detail({ account, stream, readAt, search, stale }: DetailProps) {
           <ZoneVessels quorum={replicas} zoneOf={(node) => cluster.data?.nodes.find((entry) => entry.name === node)?.zone ?? null} />
         </Section>
       )}
-      {publishing ? <PublishDialog account={account} what={publishing} onClose={() => setPublishing(null)} /> : null}
+      <Suspense>{publishing ? <PublishDialog account={account} what={publishing} onClose={() => setPublishing(null)} /> : null}</Suspense>
       <PurgeDialog account={account} stream={stream} opened={dialog === 'purge'} onClose={() => setDialog(null)} />
       <DangerDialog
         opened={dialog === 'delete'}

@@ -279,7 +279,12 @@ public class FindingResource {
     }
 
     private static String position(AdvisorFinding finding) {
-        return finding.severity().compareTo(Finding.Severity.CRITICAL) + Finding.key(finding.kind(), finding.target());
+        String rank = switch (finding.severity()) {
+            case CRITICAL -> "0";
+            case WARNING -> "1";
+            case INFO -> "2";
+        };
+        return rank + Finding.key(finding.kind(), finding.target());
     }
 
     private static AdvisorFinding view(Review.Entry entry) {

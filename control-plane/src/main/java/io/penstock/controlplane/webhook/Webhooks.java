@@ -109,8 +109,7 @@ public class Webhooks {
         CompletableFuture<Integer> status = new CompletableFuture<>();
         connect(url, addresses.subList(0, Math.min(addresses.size(), ADDRESSES_TRIED)))
                 .compose(request -> {
-                    var unused =
-                            status.whenComplete((_, _) -> request.connection().close());
+                    var _ = status.whenComplete((_, _) -> request.connection().close());
                     headers.forEach(request::putHeader);
                     return request.send(body);
                 })
