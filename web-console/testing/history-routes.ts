@@ -3,7 +3,7 @@ import type { Consumer, Stream } from '../src/api/types';
 import type { MetricHistory } from '../src/history/api';
 import { parseDuration } from '../src/lib/duration';
 import { originsOf } from '../src/lib/origin-words';
-import { quorum } from '../src/lib/quorum';
+import { leaderless, quorum } from '../src/lib/quorum';
 import { filtersOf, keepsBucket } from '../src/lib/stream-words';
 import { type Answer, type Call, pageOf, Refusal } from './call';
 import { iso, type TestingState, type TestingStream } from './seed';
@@ -105,7 +105,7 @@ function read(state: TestingState) {
     messages: String(sum((stream) => stream.messages)),
     bytes: sum((stream) => stream.bytes),
     in_rate: sum((stream) => stream.in_rate),
-    without_leader: 0,
+    without_leader: sum((stream) => leaderless(stream.cluster)),
   };
   const sample: SampleInfo = {
     taken_at: iso(state.now()),

@@ -48,7 +48,7 @@ it('says that billing is away, and stays live', async () => {
 
 it("leads from the arithmetic of a limit to the account's form, and from its refusal back", async () => {
   const { user, api, router } = renderApp(`${O}/limits`, freightState());
-  const connections = await screen.findByText('Connections');
+  const connections = await screen.findByText('Connections', { selector: 'td *, td' });
   expect(rowOf(connections).slice(1, 5)).toEqual(['3,000', '+ 1,000until 15 Jan 2027', '400', '3,600']);
   const detail = 'The plan allows 4,000 connections.';
   api.faults.push({ method: 'PATCH', path: /accounts/, status: 409, code: 'plan_limit_exceeded', detail });
