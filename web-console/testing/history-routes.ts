@@ -66,7 +66,13 @@ function problemsOf(stream: Stream): Health[] {
   const { state } = quorum(stream.num_replicas, stream.cluster);
   if (state === 'lost') return [{ state: 'fault', reason: 'no_quorum', message: 'No quorum: writing is refused' }];
   if (originsOf(stream.status).some((origin) => origin.state === 'stalled')) {
-    return [{ state: 'fault', reason: 'origin_stalled', message: stream.mirror ? 'Mirror is stalled' : 'A source is stalled' }];
+    return [
+      {
+        state: 'fault',
+        reason: 'origin_stalled',
+        message: stream.mirror ? 'Mirror is stalled' : 'A source is stalled',
+      },
+    ];
   }
   return state === 'bare' ? [{ state: 'watch', reason: 'no_spare_replica', message: 'No replica to spare' }] : [];
 }

@@ -19,12 +19,12 @@ export function FirstCredential({ account, onIssued }: Props): React.ReactElemen
   const create = useWrite({
     changes: ['users', 'issuances', 'onboarding'],
     // The secret goes straight to its dialog: the checklist may remove this component first, and no cache may keep it.
-    send: async (_: void, header) =>
+    send: async (name: string, header) =>
       onIssued(
         body(
           await api.POST('/v1/accounts/{account}/credentials', {
             params: { path: { account }, header },
-            body: { name: NAME },
+            body: { name },
           }),
         ),
       ),
@@ -35,7 +35,7 @@ export function FirstCredential({ account, onIssued }: Props): React.ReactElemen
         <Button
           look="primary"
           blocked={denied ?? (create.isPending ? 'The credential is being issued.' : null)}
-          onClick={() => create.mutate()}
+          onClick={() => create.mutate(NAME)}
         >
           <IconPlus size={15} stroke={1.8} aria-hidden="true" />
           Create credential

@@ -1,5 +1,5 @@
 import { useQueryClient } from '@tanstack/react-query';
-import { useMemo, useRef, useState } from 'react';
+import { useMemo, useState } from 'react';
 import type { LiveMessage } from '../../api/messages';
 import { messageQuery } from '../../api/queries';
 import { bytes, clock, count, dateTime, type Zone } from '../../lib/format';
@@ -83,7 +83,7 @@ export function MessageSplit(props: Props) {
   const { account, stream, rows, newestFirst, chosen, onChoose, unlisted, actions, searchRef } = props;
   const { zone } = usePrefs();
   const client = useQueryClient();
-  const pane = useRef<HTMLDivElement>(null);
+  const [pane, setPane] = useState<HTMLDivElement | null>(null);
   // The chosen message stays in the viewer after it has left the list, or the stream.
   const [held, setHeld] = useState<MessageRow | null>(null);
   const listed = rows.find((row) => row.id === chosen);
@@ -97,7 +97,7 @@ export function MessageSplit(props: Props) {
   // On a narrow window the viewer stands below the list.
   const show = (row: MessageRow) => {
     select(row);
-    if (window.matchMedia('(max-width: 860px)').matches) pane.current?.scrollIntoView({ block: 'start' });
+    if (window.matchMedia('(max-width: 860px)').matches) pane?.scrollIntoView({ block: 'start' });
   };
   // Whoever works in the viewer is reading that message, so a newer one must not replace it.
   const keepShown = () => (chosen === undefined && shown ? select(shown) : undefined);
@@ -135,7 +135,7 @@ export function MessageSplit(props: Props) {
           active={active}
         />
       </div>
-      <div className="viewer" ref={pane} onPointerDown={keepShown} onFocus={keepShown} onScrollCapture={keepShown}>
+      <div className="viewer" ref={setPane} onPointerDown={keepShown} onFocus={keepShown} onScrollCapture={keepShown}>
         {shown ? viewer(shown.value) : unlisted?.(viewer)}
       </div>
     </div>

@@ -25,7 +25,7 @@ class EdgeSitesTest extends ApiTest {
     }
 
     @Test
-    void aDeveloperOnTheFreePlanAddsSitesUntilTheLimitIsExplained() {
+    void aDeveloperAddsSitesUntilTheLimitIsExplained() {
         Tenant tenant = Tenant.signedUp(base, "edge-limit");
         ApiClient developer = tenant.join(base, "developer", null);
         List<Answer> sites = List.of("Shop", "shop", "SHOP!", "Works").stream()
@@ -41,7 +41,7 @@ class EdgeSitesTest extends ApiTest {
                 .containsExactly("LEAFNODE");
         Answer refused = add(developer, tenant, "Fifth");
         assertThat(refused.code()).isEqualTo("plan_limit_exceeded");
-        assertThat(refused.text("detail")).contains("leaf_nodes is 4", "Free plan allows 4");
+        assertThat(refused.text("detail")).contains("leaf_nodes is 4", "Raise the limit in the account's settings");
     }
 
     @Test

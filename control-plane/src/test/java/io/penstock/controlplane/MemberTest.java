@@ -8,6 +8,7 @@ import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.BillingSamples;
 import io.penstock.controlplane.testing.Contract;
 import io.penstock.controlplane.testing.Contract.Operation;
+import io.penstock.controlplane.testing.MatrixSeeds;
 import io.penstock.controlplane.testing.PostgresResource;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.Tenant;
@@ -80,6 +81,9 @@ class MemberTest extends ApiTest {
         String out = operation.path();
         for (Map.Entry<String, String> id : ids.entrySet()) {
             out = out.replace("{" + id.getKey() + "}", id.getValue());
+        }
+        for (MatrixSeeds seeds : MatrixSeeds.all()) {
+            out += seeds.query(operation.id(), ids);
         }
         return out;
     }

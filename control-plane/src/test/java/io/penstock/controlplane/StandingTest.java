@@ -7,6 +7,7 @@ import io.penstock.controlplane.accountservice.AccountService;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.Contract;
+import io.penstock.controlplane.testing.MatrixSeeds;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.ResourceSeeds;
 import io.penstock.controlplane.testing.Tenant;
@@ -33,10 +34,11 @@ class StandingTest extends PlanTest {
     /** With every read and all of billing, this is what a suspended organisation may do. */
     private static final Pattern WHILE_SUSPENDED = Pattern.compile(
             "(?!deleteRevocation)(delete|revoke|remove|purge).*" + "|createRevocation|declineOffer|dismissOnboarding"
-                    + "|cancelSchedule|cancelRedrive|discardDeadLetters|declineStreamOffer");
+                    + "|cancelSchedule|cancelRedrive|discardDeadLetters|declineStreamOffer"
+                    + "|check(Advisor|ScopeTemplate)|(dismiss|restore)Finding|kickConnection|stopCollectingEdgeStream");
 
-    private static final Pattern ALSO_WHILE_RESTRICTED =
-            Pattern.compile("(update|rotate).*|(pause|resume|reset|unpin)Consumer|deleteRevocation|redriveDeadLetters");
+    private static final Pattern ALSO_WHILE_RESTRICTED = Pattern.compile(
+            "(update|rotate).*|(pause|resume|reset|unpin)Consumer|deleteRevocation|redriveDeadLetters|promoteMirror");
 
     private static final Set<String> OF_NO_ORGANISATION =
             Set.of("logout", "deleteMe", "createOrganization", "acceptInvitation", "previewInvitation");
@@ -113,6 +115,7 @@ class StandingTest extends PlanTest {
                 "user",
                 api.post(tenant.accountPath() + "/users", Map.of("name", "u")).text("id"));
         ResourceSeeds.add(tenant, bean(TestingBroker.class), ids);
+        MatrixSeeds.all().forEach(seeds -> seeds.add(tenant, ids));
         tenant.token("viewer", "*");
         ids.put("service_account", api.get(org + "/service-accounts").text("data.0.id"));
         ids.put("token", api.get(org + "/tokens").text("data.0.id"));

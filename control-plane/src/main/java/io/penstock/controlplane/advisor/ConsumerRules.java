@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.advisor.Finding.Evidence;
 import io.penstock.controlplane.advisor.Finding.Severity;
 import io.penstock.controlplane.broker.ConsumerMetadata;
-import io.penstock.controlplane.broker.Views;
 import io.penstock.controlplane.sample.ConsumerSample;
 import io.penstock.controlplane.sample.StreamSample;
 import io.penstock.controlplane.stream.StreamKind;
@@ -306,7 +305,7 @@ final class ConsumerRules {
     }
 
     private String basis() {
-        return Views.etag(consumer.info());
+        return Basis.of(consumer.info());
     }
 
     private Optional<Finding> finding(

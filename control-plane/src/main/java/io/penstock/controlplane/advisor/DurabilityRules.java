@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.penstock.controlplane.advisor.Finding.Evidence;
 import io.penstock.controlplane.advisor.Finding.Severity;
-import io.penstock.controlplane.broker.Views;
 import io.penstock.controlplane.sample.StreamSample;
 import io.penstock.controlplane.stream.StreamKind;
 import io.penstock.controlplane.web.Durations;
@@ -51,7 +50,7 @@ final class DurabilityRules {
             spare(stream, replicas).ifPresent(verdicts::found);
         } else if (replicas > 1) {
             verdicts.undecided(
-                    FindingKind.NO_REPLICA_TO_SPARE, Target.ofStream(stream.name()), Views.etag(stream.info(), false));
+                    FindingKind.NO_REPLICA_TO_SPARE, Target.ofStream(stream.name()), Basis.of(stream.info()));
         }
     }
 
@@ -188,6 +187,6 @@ final class DurabilityRules {
                 evidence,
                 advice,
                 fixes,
-                Views.etag(stream.info(), false));
+                Basis.of(stream.info()));
     }
 }

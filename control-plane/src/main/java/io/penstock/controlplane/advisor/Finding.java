@@ -12,7 +12,7 @@ import java.util.List;
  *
  * @param advice what a person should know or do beyond the fixes
  * @param fixes the recommended one first; empty when nothing that the service can change would help
- * @param basis the target's ETag when the finding was made; empty for a target without one
+ * @param basis the {@link Basis} of the target when the finding was made; empty for a target without one
  */
 public record Finding(
         FindingKind kind,

@@ -105,11 +105,12 @@ class Fixes {
             return null;
         }
         if (target.type() == Target.Type.CONSUMER) {
-            requireSame(finding, Views.etag(consumers.find(account, target.stream(), target.name(), permission)));
-            return finding.basis();
+            JsonNode info = consumers.find(account, target.stream(), target.name(), permission);
+            requireSame(finding, Basis.of(info));
+            return Views.etag(info);
         }
         StreamAccess.Found found = streamAccess.find(account, target.stream(), permission);
-        requireSame(finding, Views.etag(found.info(), false));
+        requireSame(finding, Basis.of(found.info()));
         return Views.etag(found.info(), found.deletionProtection());
     }
 

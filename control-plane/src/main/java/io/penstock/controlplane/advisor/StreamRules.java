@@ -3,7 +3,6 @@ package io.penstock.controlplane.advisor;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.penstock.controlplane.advisor.Finding.Evidence;
 import io.penstock.controlplane.advisor.Finding.Severity;
-import io.penstock.controlplane.broker.Views;
 import io.penstock.controlplane.deadletter.DeadLetterPlaces;
 import io.penstock.controlplane.sample.ConsumerSample;
 import io.penstock.controlplane.sample.StreamSample;
@@ -228,7 +227,7 @@ final class StreamRules {
     }
 
     private String basis() {
-        return Views.etag(stream.info(), false);
+        return Basis.of(stream.info());
     }
 
     private Finding finding(

@@ -17,7 +17,7 @@ enum Effect {
             "PATCH .*|POST .*/actions/(?:rotate|pause|resume|reset|unpin|redrive|promote)|DELETE .*/revocations/\\{[^/]*}");
 
     private static final Pattern REMOVING = Pattern.compile(
-            "(?:GET|DELETE) .*|POST .*/(?:actions/(?:revoke|purge|decline|discard|cancel-redrive|kick|check|dismiss|restore-finding)"
+            "(?:GET|DELETE) .*|POST .*/(?:actions/(?:revoke|purge|decline|discard|cancel-redrive|check|dismiss|restore-finding)"
                     + "|revocations|onboarding/dismiss)");
 
     /** Starting an organisation and accepting an invitation check the standing themselves. */
