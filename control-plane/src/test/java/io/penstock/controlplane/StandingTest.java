@@ -7,7 +7,6 @@ import io.penstock.controlplane.accountservice.AccountService;
 import io.penstock.controlplane.testing.ApiClient;
 import io.penstock.controlplane.testing.ApiClient.Answer;
 import io.penstock.controlplane.testing.Contract;
-import io.penstock.controlplane.testing.MatrixSeeds;
 import io.penstock.controlplane.testing.QuickProfile;
 import io.penstock.controlplane.testing.ResourceSeeds;
 import io.penstock.controlplane.testing.Tenant;
@@ -115,7 +114,9 @@ class StandingTest extends PlanTest {
                 "user",
                 api.post(tenant.accountPath() + "/users", Map.of("name", "u")).text("id"));
         ResourceSeeds.add(tenant, bean(TestingBroker.class), ids);
-        MatrixSeeds.all().forEach(seeds -> seeds.add(tenant, ids));
+        Map<String, String> named = Map.of("name", "n");
+        ids.put("site", api.post(tenant.accountPath() + "/edge-sites", named).text("id"));
+        ids.put("rule", api.post(tenant.accountPath() + "/alert-rules", named).text("id"));
         tenant.token("viewer", "*");
         ids.put("service_account", api.get(org + "/service-accounts").text("data.0.id"));
         ids.put("token", api.get(org + "/tokens").text("data.0.id"));
