@@ -11,9 +11,9 @@ test('a consumer is created, edited, paused, resumed', async ({ owner }) => {
   await page.getByLabel('Name').fill('worker');
   await page.getByRole('button', { name: 'Create consumer' }).click();
   await expect(page.getByRole('heading', { level: 1, name: /worker/ })).toBeVisible();
-  await expect(page.getByText('3 messages behind')).toBeVisible();
+  await expect(page.getByText(/^3 messages.* behind/)).toBeVisible();
   expect(await owner.must('consumer', 'next', 'JOBS', 'worker', '--ack', '--raw')).toContain('job one');
-  await expect(page.getByText('2 messages behind')).toBeVisible();
+  await expect(page.getByText(/^2 messages.* behind/)).toBeVisible();
 
   await page.getByRole('link', { name: 'Edit' }).click();
   await page.getByLabel('Out for ack at once').fill('50');

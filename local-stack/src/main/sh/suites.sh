@@ -27,7 +27,7 @@ A test that lacks a tool or a right is named and left out; with CI=true it fails
 
 Longer, on request:
   shots     pictures of every page on the whole stack, at two widths, light and dark, into local-stack/e2e/shots
-  regions   two regions of one node each, in a browser: open an account to both, revoke, mirror, kill one, promote, return
+  regions   two regions, with the nats CLI and in a browser: open an account to both, revoke, mirror, kill one, promote, return
   terraform the provider with Terraform 1.11 and 1.15, against the API document and against the real stack, with 500
             streams
 EOF
@@ -158,6 +158,7 @@ suite_e2e() {
 
 suite_regions() {
   install_go_tools; install_browser; install_clients; build_all
+  (short_lived_nodes && mvn_run -Dquick -pl data-plane/server -Dtest.included.tags=regions -Dtest.excluded.tags= surefire:test)
   (cd "$ROOT/local-stack/e2e" && npm run regions)
 }
 
@@ -227,8 +228,8 @@ run_suites() {
   local suite
   FAILED=
   case ${1:-} in -h | --help) suite_help; return 0 ;; esac
-  # Wire, faults, acceptance, e2e and chaos wait for processes most of the time.
-  [ $# -gt 0 ] || set -- lint quick wire+provider+services faults+acceptance e2e+console+chaos
+  # Wire, faults, acceptance, e2e and chaos wait for processes most of the time, and the build often leaves a core free.
+  [ $# -gt 0 ] || set -- lint quick+provider wire+services faults+acceptance e2e+console+chaos
   for suite in ${*//+/ }; do
     case " $SUITES " in *" $suite "*) ;; *) say "penstock: there is no suite \"$suite\""; suite_help >&2; exit 2 ;; esac
   done

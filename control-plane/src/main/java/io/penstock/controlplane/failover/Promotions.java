@@ -8,6 +8,7 @@ import io.penstock.controlplane.broker.JetStream;
 import io.penstock.controlplane.broker.MetadataFlag;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
+import io.penstock.controlplane.region.Regions;
 import io.penstock.controlplane.stream.StreamAccess.Found;
 import io.penstock.controlplane.stream.StreamKind;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -19,8 +20,10 @@ import java.util.Map;
 class Promotions {
     private final JetStream jetStream;
     private final BrokerAudit audit;
+    private final Regions regions;
 
-    Promotions(JetStream jetStream, BrokerAudit audit) {
+    Promotions(JetStream jetStream, BrokerAudit audit, Regions regions) {
+        this.regions = regions;
         this.jetStream = jetStream;
         this.audit = audit;
     }
@@ -59,6 +62,11 @@ class Promotions {
     /** @param subjects null for those of the origin */
     Promoted promote(Found mirror, List<String> subjects) {
         Origin origin = origin(mirror);
+        if (!regions.several()) {
+            throw ProblemException.of(
+                    ErrorCode.STATE_CONFLICT,
+                    "The service has one region. Promote the mirror with a PATCH that sets mirror to null.");
+        }
         String account = mirror.account();
         ObjectNode body = JsonNodeFactory.instance.objectNode();
         if (subjects != null) {

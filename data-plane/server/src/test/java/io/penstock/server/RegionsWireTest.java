@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster in the east and a node alone in the west, used with the nats CLI. The steps share them, as starting takes long. */
-@Tag("wire")
+@Tag("regions")
 class RegionsWireTest {
     private static final int EAST_NODES = 3;
 
