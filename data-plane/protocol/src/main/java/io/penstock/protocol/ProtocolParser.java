@@ -475,7 +475,7 @@ public final class ProtocolParser implements ParsedMessage {
             return fail(ParseFailure.PAYLOAD_TOO_LARGE, to);
         }
         replyLength = tokens == fixed + 1 ? tokenEnd[1] - tokenStart[1] : 0;
-        canonical = isCanonical(bytes, withHeaders);
+        canonical = withHeaders == (headerLength > 0) && isCanonical(bytes, withHeaders);
         payloadStart = lineEnd;
         int needed = totalLength + 2;
         payloadInSource = false;
@@ -502,10 +502,6 @@ public final class ProtocolParser implements ParsedMessage {
     }
 
     private boolean isCanonical(byte[] bytes, boolean withHeaders) {
-        if (withHeaders && headerLength == 0) {
-            // An empty header block is sent on as none, so the line must lose its size.
-            return false;
-        }
         int last = tokens - 1;
         for (int i = 1; i < last; i++) {
             if (bytes[tokenEnd[i]] != ' ' || tokenStart[i + 1] != tokenEnd[i] + 1) {
