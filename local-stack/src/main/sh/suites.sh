@@ -26,7 +26,7 @@ Usage: ./penstock test [SUITE ...]      without a name: all, as CI does; A+B+C r
 A test that lacks a tool or a right is named and left out; with CI=true it fails the run.
 
 Longer, on request:
-  shots     pictures of every page on the whole stack, at two widths, light and dark, into local-stack/e2e/shots
+  shots     pictures of every page on the whole stack, at two widths, light and dark, into local-stack/target/shots
   regions   two regions, with the nats CLI and in a browser: open an account to both, revoke, mirror, kill one, promote, return
   terraform the provider with Terraform 1.11 and 1.15, against the API document and against the real stack, with 500
             streams
