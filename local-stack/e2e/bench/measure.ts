@@ -48,12 +48,11 @@ export async function probing(
 export async function untilRow(page: Page, url: string, row: Locator): Promise<number> {
   await page.goto('about:blank');
   await page.goto(url, { waitUntil: 'commit' });
-  const found = await page.waitForFunction(
-    `document.querySelector('main tbody tr[id^="row-"]') && performance.now()`,
-    null,
-    { timeout: 300_000 },
-  );
-  const elapsed = (await found.jsonValue()) as number;
+  // The content security policy refuses waitForFunction with a string.
+  const elapsed = await page.evaluate<number>(`new Promise((found) => {
+    const look = () => document.querySelector('main tbody tr[id^="row-"]') ? found(performance.now()) : setTimeout(look, 10);
+    look();
+  })`);
   await expect(row).toBeVisible();
   return elapsed;
 }

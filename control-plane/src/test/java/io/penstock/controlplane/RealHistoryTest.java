@@ -3,6 +3,7 @@ package io.penstock.controlplane;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.nats.client.Subscription;
 import io.penstock.controlplane.accountservice.AccountService;
 import io.penstock.controlplane.history.Sampler;
 import io.penstock.controlplane.history.Samples;
@@ -74,7 +75,10 @@ class RealHistoryTest extends ApiTest {
         api.post(consumers, Map.of("name", "full", "max_ack_pending", 1, "ack_wait", "1h"));
         try (RealClient client = RealClient.of(tenant)) {
             List.of("jobs.a", "jobs.c", "jobs.b").forEach(subject -> client.ask(subject, "1"));
-            client.ask("$JS.API.CONSUMER.MSG.NEXT.JOBS.full", "1");
+            Subscription inbox =
+                    client.connection().subscribe(client.connection().createInbox());
+            client.connection().publish("$JS.API.CONSUMER.MSG.NEXT.JOBS.full", inbox.getSubject(), new byte[] {'1'});
+            assertThat(inbox.nextMessage(RealClient.PATIENCE)).isNotNull();
         }
 
         Instant before = Instant.now();
@@ -104,7 +108,8 @@ class RealHistoryTest extends ApiTest {
                         api.get(account + "/stream-summaries/JOBS").text("health.message")))
                 .containsOnly("3 consumers need a look");
 
-        api.delete(account + "/streams/JOBS");
+        assertThat(api.delete(account + "/streams/JOBS", "If-Match", "*").status())
+                .isBetween(200, 204);
         assertThat(api.get(account + "/consumers").text("total")).isEqualTo("0");
         assertThat(api.get(account + "/stream-summaries").text("total")).isEqualTo("0");
     }
