@@ -22,6 +22,7 @@
     <module>data-plane</module>
     <module>control-plane</module>
     <module>billing</module>
+    <module>deploy</module>
     <module>local-stack</module>
   </modules>
 
@@ -80,7 +81,7 @@
     <surefire-plugin.version>3.6.1</surefire-plugin.version>
 
     <!-- Tags that `mvn test` leaves out; `./penstock test SUITE` runs them. -->
-    <test.excluded.tags>wire,faults,bench,e2e,regions</test.excluded.tags>
+    <test.excluded.tags>wire,faults,bench,e2e,regions,deploy</test.excluded.tags>
     <test.included.tags/>
     <!-- Most tests are over before the optimising compiler has paid for the core it takes; simulations empty this. -->
     <test.jit.args>-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m</test.jit.args>

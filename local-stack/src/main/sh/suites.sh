@@ -4,7 +4,7 @@
 . "$ROOT/local-stack/src/main/sh/lint.sh"
 . "$ROOT/local-stack/src/main/sh/skips.sh"
 
-SUITES="quick lint wire provider services faults console acceptance e2e chaos shots regions terraform"
+SUITES="quick lint wire provider services faults console acceptance e2e chaos shots regions terraform deploy"
 
 suite_help() {
   cat <<'EOF'
@@ -30,6 +30,8 @@ Longer, on request:
   regions   two regions, with the nats CLI and in a browser: open an account to both, revoke, mirror, kill one, promote, return
   terraform the provider with Terraform 1.11 and 1.15, against the API document and against the real stack, with 500
             streams
+  deploy    packages, chart, zones, keys, backup, upgrade, monitoring and single sign-on with the real tools; needs root.
+            deploy:NAME runs the part deploy/tests/NAME.sh alone
 EOF
 }
 
@@ -167,6 +169,30 @@ suite_shots() {
   (cd "$ROOT/local-stack/e2e" && npm run shots)
 }
 
+# Arguments: the parts to run; default all. Each runs in a shell of its own.
+suite_deploy() {
+  local part failed= code
+  . "$ROOT/deploy/tests/tools.sh"
+  [ $# -gt 0 ] || set -- $(cd "$ROOT/deploy/tests" && sed -n 's/^prove_\([a-z]*\)() .*/\1/p' ./*.sh)
+  for part in "$@"; do
+    [ -f "$ROOT/deploy/tests/$part.sh" ] || die "the suite deploy has no part \"$part\""
+    set +e
+    (set -e; . "$ROOT/deploy/tests/$part.sh"; "prove_$part")
+    code=$?
+    set -e
+    [ "$code" -eq 0 ] || failed="$failed $part"
+  done
+  [ -z "$failed" ] || die "failed parts of deploy:$failed"
+}
+
+# $1: a suite, or "suite:part".
+start_suite() {
+  case $1 in
+    deploy:*) suite_deploy "${1#*:}" ;;
+    *) "suite_$1" ;;
+  esac
+}
+
 # Tagged suites run on what `quick` compiled.
 need_installed() {
   [ -d "$ROOT/data-plane/server/target/test-classes" ] || mvn_run -q -Dquick -DskipTests install
@@ -209,11 +235,11 @@ run_suite() {
   say "=== $1, after $((SECONDS / 60)) min $((SECONDS % 60)) s"
   set +e
   for other in ${others//+/ }; do
-    (set -e; "suite_$other") >"$LOGS/$other" 2>&1
+    (set -e; start_suite "$other") >"$LOGS/$other" 2>&1
     echo $? >"$LOGS/$other.code"
   done &
   beside=$!
-  (set -e; "suite_$first") > >(tee "$LOGS/$first") 2>&1
+  (set -e; start_suite "$first") > >(tee "$LOGS/$first") 2>&1
   ended "$first" $?
   wait "$beside"
   for other in ${others//+/ }; do
@@ -231,7 +257,7 @@ run_suites() {
   # Wire, faults, acceptance, e2e and chaos wait for processes most of the time, and the build often leaves a core free.
   [ $# -gt 0 ] || set -- lint quick+provider wire+services faults+acceptance e2e+console+chaos
   for suite in ${*//+/ }; do
-    case " $SUITES " in *" $suite "*) ;; *) say "penstock: there is no suite \"$suite\""; suite_help >&2; exit 2 ;; esac
+    case " $SUITES " in *" ${suite/#deploy:*/deploy} "*) ;; *) say "penstock: there is no suite \"$suite\""; suite_help >&2; exit 2 ;; esac
   done
   LOGS=$(mktemp -d "${TMPDIR:-/tmp}/penstock-test.XXXXXX")
   touch "$LOGS/started"
