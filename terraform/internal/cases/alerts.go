@@ -31,6 +31,6 @@ var alertRule = Case{Name: "alert_rule", First: silentChannel + `resource "penst
   metric            = "stream_bytes"
   stream            = "ORDERS"
   threshold_percent = 80
-  duration          = "300s"
+  duration          = "5m"
   channels          = [penstock_notification_channel.c.id]
 }`}

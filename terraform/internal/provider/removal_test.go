@@ -46,7 +46,8 @@ func TestEveryDeletedLineIsTakenBack(t *testing.T) {
 					value = other
 				}
 				want := "update"
-				if expected[name] != "" && a.Name != "mirror" {
+				// An account keeps its home region when the line is deleted.
+				if (expected[name] != "" && a.Name != "mirror") || name == "account.home_region" {
 					want = "nothing"
 				}
 				if got := planned(t, server, k, a, value, nil); got != "nothing" {

@@ -71,7 +71,8 @@ export function StreamsPage() {
     [navigate, account],
   );
   const active = useTableKeys({ rows, id: streamId, onOpen: open, copy: streamId, filter });
-  const none = first?.counts.streams === 0 && first.sample.complete && !search.view;
+  const none = first?.counts.streams === 0 && first.sample.complete && search.view !== 'buckets';
+  const narrowed = search.view !== 'buckets' && Boolean(text || search.view);
 
   return (
     <>
@@ -155,7 +156,7 @@ export function StreamsPage() {
             />
           )}
           <MoreRows pages={query}>
-            <span>{count(first.total)} in all{sort ? '' : ', trouble first'}</span>
+            <span>{`${count(first.total)} ${narrowed ? `of ${count(first.counts.streams)}` : 'in all'}${sort ? '' : ', trouble first'}`}</span>
             <KeysHint copies="name" />
           </MoreRows>
         </>
