@@ -17,7 +17,7 @@ export function home(): string {
   return process.env.PENSTOCK_E2E_HOME ?? readFileSync(homeFile, 'utf8');
 }
 
-interface Addresses {
+export interface Addresses {
   console: string;
   api: string;
   client: string;
@@ -49,6 +49,11 @@ let known: Addresses | undefined;
 export function addresses(): Addresses {
   known ??= status();
   return known;
+}
+
+/** Points the helpers at an installation that is not a local stack. */
+export function useAddresses(given: Addresses): void {
+  known = given;
 }
 
 /** Starts what does not run. */

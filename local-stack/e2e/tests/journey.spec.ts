@@ -1,14 +1,12 @@
-import { mkdtempSync, readFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { expect, type Page, test } from '@playwright/test';
+import { downloadCredential } from '../support/credentials.ts';
 import { client, type Language, nats, store } from '../support/nats.ts';
 import { person, signUp } from '../support/person.ts';
 import { addresses, node, status, up } from '../support/stack.ts';
 
 test.describe.configure({ mode: 'serial' });
 
-const folder = mkdtempSync(join(tmpdir(), 'penstock-creds-'));
 const ada = person('ada');
 const bob = person('bob');
 let page: Page;
@@ -26,23 +24,6 @@ async function orders(url: string): Promise<Info> {
   const info = await nats(url, creds, 'stream', 'info', 'ORDERS', '--json');
   expect(info.code, info.output).toBe(0);
   return JSON.parse(info.output) as Info;
-}
-
-/** Presses "Create credential" and stores the file. */
-async function downloadCredential(on: Page, accountId: string, name: string): Promise<string> {
-  await on.goto(`${addresses().console}/accounts/${accountId}/credentials?create=true`);
-  const dialog = on.getByRole('dialog');
-  await dialog.getByLabel('Name').fill(name);
-  await dialog.getByRole('button', { name: 'Create credential' }).click();
-  const ready = on.getByRole('dialog', { name: /is ready/ });
-  await expect(ready).toBeVisible();
-  const download = on.waitForEvent('download');
-  await ready.getByRole('button', { name: 'Download' }).click();
-  const path = join(folder, `${name}.creds`);
-  await (await download).saveAs(path);
-  await ready.getByLabel('I have stored it').check();
-  await ready.getByRole('button', { name: 'Done' }).click();
-  return path;
 }
 
 test.beforeAll(async ({ browser }) => {
