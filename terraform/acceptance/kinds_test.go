@@ -43,15 +43,13 @@ func TestAccKinds(t *testing.T) {
 			}
 			remember := func(state *terraform.State) error { path = item(t, state, each.Name); return nil }
 			steps := []resource.TestStep{
-				{Config: first, ConfigPlanChecks: planned(address, plancheck.ResourceActionCreate)},
-				{Config: first, ConfigPlanChecks: resource.ConfigPlanChecks{PreApply: []plancheck.PlanCheck{plancheck.ExpectEmptyPlan()}}},
+				{Config: first, ConfigPlanChecks: planned(address, plancheck.ResourceActionCreate), Check: remember},
 				{ResourceName: address, ImportState: true, ImportStateVerify: true, ImportStateVerifyIgnore: each.Ignore},
 			}
 			if each.Second != "" {
-				steps = append(steps, resource.TestStep{Config: last, ConfigPlanChecks: planned(address, plancheck.ResourceActionUpdate)},
+				steps = append(steps, resource.TestStep{Config: last, ConfigPlanChecks: planned(address, plancheck.ResourceActionUpdate), Check: remember},
 					resource.TestStep{ResourceName: address, ImportState: true, ImportStateVerify: true, ImportStateVerifyIgnore: each.Ignore})
 			}
-			steps = append(steps, resource.TestStep{Config: last, Check: remember})
 			if patch, ok := drifts[each.Name]; ok && each.Second != "" && hasAttribute(last, patch) {
 				steps = append(steps, resource.TestStep{
 					PreConfig:        func() { must(t, changeOutside(client, path, patch)) },

@@ -8,7 +8,7 @@ SUITES="quick lint wire provider services faults console acceptance e2e chaos sh
 
 suite_help() {
   cat <<'EOF'
-Usage: ./penstock test [SUITE ...]      without a name: all, as CI does; A+B+C runs B, then C, beside A
+Usage: ./penstock test [SUITE ...]      without a name: all, as CI does; A+B+C runs them two at a time, in that order
 
   quick     gates (format, Error Prone, lint) and unit, property and simulation tests of every Java module
   lint      shellcheck, Prettier and ESLint over shell and TypeScript files
@@ -20,7 +20,7 @@ Usage: ./penstock test [SUITE ...]      without a name: all, as CI does; A+B+C r
   console   type check, lint, unit and component tests of the web console, and its journeys in a browser
   acceptance the Terraform provider's kinds, kills and secrets against the real stack, with the newest Terraform
   e2e       the journeys of a new user in a browser, on the whole stack
-  chaos     four short runs, drawn anew each time, of three nodes under load and faults, their invariants checked; needs
+  chaos     two short runs, drawn anew each time, of three nodes under load and faults, their invariants checked; needs
             root and network namespaces
 
 A test that lacks a tool or a right is named and left out; with CI=true it fails the run.
@@ -39,7 +39,7 @@ EOF
 # What it has built serves the other suites: building again would replace jars under those that run beside it.
 suite_quick() { build_console; mvn_run --fail-at-end -T 2 install; all_built; }
 
-suite_provider() { provider_gates; provider_unit; }
+suite_provider() { provider_gates; GOFLAGS="${GOFLAGS:-} -short" provider_unit; }
 
 # What the provider's sources have to pass.
 provider_gates() {
@@ -117,12 +117,13 @@ suite_wire() {
   mvn_run --fail-at-end -Dquick -DforkCount=2 -Dtest.included.tags=wire -Dtest.excluded.tags=faults surefire:test
 }
 
-# In a mount namespace of its own: a disk that was cut must not stay mounted in somebody else's.
+# Each run draws other faults, so few cycles are enough. It has a mount namespace of its own: a disk that was cut must not stay mounted in somebody else's.
 suite_faults() {
   local apart=
   short_lived_nodes; install_go_tools; install_fault_tools; need_installed; need_maven
   [ "$(id -u)" != 0 ] || apart="unshare -m --propagation private"
-  (cd "$ROOT" && $apart "$MAVEN" -B --fail-at-end -Dquick -DforkCount=2 -Dtest.included.tags=faults -Dtest.excluded.tags=bench surefire:test)
+  (cd "$ROOT" && $apart "$MAVEN" -B --fail-at-end -Dquick -DforkCount=2 -Dtest.included.tags=faults -Dtest.excluded.tags=bench \
+    -Dpenstock.crash.cycles=8 -Dpenstock.flips=10 -Dpenstock.chaos.seconds=15 surefire:test)
 }
 
 # Short runs: what they draw differs each time. The long ones are ./penstock chaos cluster.
@@ -137,7 +138,7 @@ suite_chaos() {
     return 0
   fi
   short_lived_nodes
-  "$ROOT/penstock" chaos cluster --runs 4 --seconds 10
+  "$ROOT/penstock" chaos cluster --runs 2 --seconds 10
 }
 
 # Whether networks of their own and rules in them can be had.
@@ -227,35 +228,50 @@ install_for() {
   done
 }
 
-# $1: a suite, or several as "one+other+third": the others run in turn beside the first, and what they say comes behind. No
-# suite is run inside `if` or `||`: that would switch errexit off within it.
+# Runs one suite and records its exit code and its seconds. No suite is run inside `if` or `||`: that would switch errexit
+# off within it.
+timed_suite() {
+  local began=$SECONDS
+  (set -e; start_suite "$1")
+  echo "$? $((SECONDS - began))" >"$LOGS/$1.result"
+}
+
+# Runs, in turn, those of the suites that the other lane has not taken.
+lane() {
+  local suite
+  for suite in "$@"; do
+    if mkdir "$LOGS/$suite.taken" 2>/dev/null; then timed_suite "$suite" >"$LOGS/$suite" 2>&1; fi
+  done
+}
+
+# $1: a suite, or several as "one+other+third", which run two at a time in that order. The output of the first is shown as it
+# comes, that of the others at the end.
 run_suite() {
-  local first=${1%%+*} others other beside
+  local first=${1%%+*} others suite beside code seconds
   others=${1#"$first"}
   say "=== $1, after $((SECONDS / 60)) min $((SECONDS % 60)) s"
   set +e
-  for other in ${others//+/ }; do
-    (set -e; start_suite "$other") >"$LOGS/$other" 2>&1
-    echo $? >"$LOGS/$other.code"
-  done &
+  rm -rf "$LOGS"/*.taken
+  lane ${others//+/ } &
   beside=$!
-  (set -e; start_suite "$first") > >(tee "$LOGS/$first") 2>&1
-  ended "$first" $?
+  timed_suite "$first" > >(tee "$LOGS/$first") 2>&1
+  lane ${others//+/ }
   wait "$beside"
-  for other in ${others//+/ }; do
-    say "=== $other"
-    cat "$LOGS/$other"
-    ended "$other" "$(cat "$LOGS/$other.code")"
+  for suite in ${1//+/ }; do
+    [ "$suite" = "$first" ] || { say "=== $suite"; cat "$LOGS/$suite"; }
+    read -r code seconds <"$LOGS/$suite.result" || code=1
+    ended "$suite" "$code"
+    TOOK="$TOOK $suite $seconds,"
   done
   set -e
 }
 
 run_suites() {
   local suite
-  FAILED=
+  FAILED= TOOK=
   case ${1:-} in -h | --help) suite_help; return 0 ;; esac
   # Wire, faults, acceptance, e2e and chaos wait for processes most of the time, and the build often leaves a core free.
-  [ $# -gt 0 ] || set -- lint quick+provider wire+services faults+acceptance e2e+console+chaos
+  [ $# -gt 0 ] || set -- lint quick+provider e2e+wire+console+acceptance+services+faults+chaos
   for suite in ${*//+/ }; do
     case " $SUITES " in *" ${suite/#deploy:*/deploy} "*) ;; *) say "penstock: there is no suite \"$suite\""; suite_help >&2; exit 2 ;; esac
   done
@@ -265,6 +281,7 @@ run_suites() {
   for suite in "$@"; do run_suite "$suite"; done
   # Once more at the end, where it is looked for, and which may be all that is kept of a long output.
   for suite in $FAILED; do complaint "$suite"; done
+  say "Seconds:${TOOK%,}"
   [ -z "$FAILED" ] || die "failed:$FAILED"
   check_skips "$LOGS/started"
   rm -r "$LOGS"

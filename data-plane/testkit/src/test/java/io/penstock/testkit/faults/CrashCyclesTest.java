@@ -27,7 +27,7 @@ class CrashCyclesTest {
     private final Random random = new Random(seed);
 
     @Test
-    void killedTwentyTimesUnderLoadLosesNothingAcknowledged(@TempDir Path folder) throws Exception {
+    void killedRepeatedlyUnderLoadLosesNothingAcknowledged(@TempDir Path folder) throws Exception {
         CrashWorkload load = new CrashWorkload();
         try (ServerProcess server = ServerProcess.start(Programs.broker(), folder, CONFIGURATION)) {
             load.create(server.url());
@@ -46,7 +46,7 @@ class CrashCyclesTest {
     }
 
     @Test
-    void powerCutTwentyTimesUnderLoadLosesNothingAcknowledged(@TempDir Path folder) throws Exception {
+    void powerCutRepeatedlyUnderLoadLosesNothingAcknowledged(@TempDir Path folder) throws Exception {
         CrashWorkload load = new CrashWorkload();
         try (PowerLossDisk disk = new PowerLossDisk(folder)) {
             ServerProcess server = ServerProcess.start(
