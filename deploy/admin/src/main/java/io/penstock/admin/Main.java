@@ -1,15 +1,17 @@
 package io.penstock.admin;
 
-import picocli.CommandLine;
+import io.penstock.admin.support.Commands;
 import picocli.CommandLine.Command;
 
 /** The entry point of {@code penstock-admin}. */
-@Command(name = "penstock-admin", description = "Operates a Penstock installation.")
+@Command(
+        name = "penstock-admin",
+        description = "Operates a Penstock installation.",
+        subcommands = {})
 public final class Main {
     private Main() {}
 
     public static void main(String[] args) {
-        // A secret may begin with @.
-        System.exit(new CommandLine(new Main()).setExpandAtFiles(false).execute(args));
+        System.exit(Commands.of(new Main()).execute(args));
     }
 }

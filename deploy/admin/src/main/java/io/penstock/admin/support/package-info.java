@@ -1,0 +1,2 @@
+/** What all commands share: settings, errors and JSON. */
+package io.penstock.admin.support;
