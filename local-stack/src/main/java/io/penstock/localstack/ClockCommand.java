@@ -70,7 +70,7 @@ final class ClockCommand implements Callable<Integer> {
             System.out.println(answer.get("now").asText());
             return 0;
         } catch (IOException e) {
-            throw new StackException("billing does not answer: run ./penstock up", e);
+            throw new StackException("billing does not answer: run " + Programs.COMMAND + " up", e);
         }
     }
 

@@ -26,7 +26,7 @@ final class DownCommand implements Callable<Integer> {
             System.out.println("Nothing was started in " + folder.root() + ".");
             return 0;
         }
-        Stack stack = new Stack(StackHome.checkout(), folder, state.ports(), Secrets.loadOrCreate(folder.secrets()));
+        Stack stack = new Stack(Programs.launchedFrom(), folder, state.ports(), Secrets.loadOrCreate(folder.secrets()));
         int stopped = 0;
         for (Service service : stack.services().reversed()) {
             Started started = state.services().get(service.name());

@@ -8,7 +8,8 @@ final class HomeOption {
     @Option(
             names = "--home",
             paramLabel = "DIR",
-            description = "Folder of data, logs and state. Default: PENSTOCK_HOME, else .penstock in the checkout.")
+            description = "Folder of data, logs and state. Default: PENSTOCK_HOME, else .penstock in a checkout"
+                    + " or ~/.local/share/penstock for an archive.")
     private Path named;
 
     StackHome home() {
@@ -25,13 +26,13 @@ final class HomeOption {
         StackHome folder = home();
         StackState state = StackState.load(folder.state());
         if (state == null) {
-            throw new StackException("nothing was started in " + folder.root() + ": run ./penstock up");
+            throw new StackException("nothing was started in " + folder.root() + ": run " + Programs.COMMAND + " up");
         }
         return state;
     }
 
     Stack stack(StackState state) {
         StackHome folder = home();
-        return new Stack(StackHome.checkout(), folder, state.ports(), Secrets.loadOrCreate(folder.secrets()));
+        return new Stack(Programs.launchedFrom(), folder, state.ports(), Secrets.loadOrCreate(folder.secrets()));
     }
 }

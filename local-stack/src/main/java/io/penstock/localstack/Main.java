@@ -3,7 +3,7 @@ package io.penstock.localstack;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** The command line of the local stack; {@code ./penstock} is its only caller. */
+/** The command line of the local stack; {@code ./penstock} and the archive's {@code bin/penstock} call it. */
 @Command(
         name = "penstock",
         mixinStandardHelpOptions = true,

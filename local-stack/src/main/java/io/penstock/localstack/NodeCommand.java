@@ -39,7 +39,7 @@ final class NodeCommand implements Callable<Integer> {
             paramLabel = "ACTION",
             description = "kill: the process dies at once. isolate: its process is stopped (SIGSTOP): it falls"
                     + " silent with its connections open, much as if its host were cut off; a real cut is what"
-                    + " ./penstock chaos makes. start: it goes on, or starts again.")
+                    + " the chaos tests make. start: it goes on, or starts again.")
     private Action action;
 
     @Parameters(index = "1", paramLabel = "NAME", description = "A broker node, for instance node-b.")
@@ -68,7 +68,7 @@ final class NodeCommand implements Callable<Integer> {
                 .map(Started::alive)
                 .filter(Objects::nonNull)
                 .toList();
-        String start = "./penstock " + command + " start " + name;
+        String start = Programs.COMMAND + " " + command + " start " + name;
         if (running.isEmpty() && action != Action.START) {
             throw new StackException(name + " does not run: " + start);
         }
@@ -102,7 +102,8 @@ final class NodeCommand implements Callable<Integer> {
 
     static void signal(String signal, ProcessHandle process) {
         try {
-            int code = new ProcessBuilder("kill", "-" + signal, Long.toString(process.pid()))
+            // The shell's own kill: a minimal system has no such program.
+            int code = new ProcessBuilder("/bin/sh", "-c", "kill -" + signal + " " + process.pid())
                     .inheritIO()
                     .start()
                     .waitFor();

@@ -15,9 +15,8 @@ final class Preflight {
 
     private Preflight() {}
 
-    static void check(Path checkout, StackHome home, StackState state) {
-        List<String> problems = new ArrayList<>();
-        checkPrograms(checkout, problems);
+    static void check(Path root, StackHome home, StackState state) {
+        List<String> problems = new ArrayList<>(Programs.at(root).missing());
         checkDisk(home, problems);
         boolean anyAlive =
                 state.services().values().stream().map(Started::alive).anyMatch(alive -> alive != null);
@@ -26,19 +25,6 @@ final class Preflight {
         }
         if (!problems.isEmpty()) {
             throw new StackException("nothing was started:\n  " + String.join("\n  ", problems));
-        }
-    }
-
-    private static void checkPrograms(Path checkout, List<String> problems) {
-        for (String program : List.of(
-                "data-plane/server/target/dist/nats-server",
-                "account-service/service/target/quarkus-app/quarkus-run.jar",
-                "control-plane/target/quarkus-app/quarkus-run.jar",
-                "billing/target/quarkus-app/quarkus-run.jar",
-                "local-stack/target/keycloak")) {
-            if (!Files.exists(checkout.resolve(program))) {
-                problems.add(program + " is not built: run ./penstock build");
-            }
         }
     }
 

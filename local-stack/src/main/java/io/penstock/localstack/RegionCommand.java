@@ -15,7 +15,7 @@ final class RegionCommand implements Callable<Integer> {
     @Mixin
     private HomeOption home;
 
-    @Parameters(index = "0", paramLabel = "ACTION", description = "kill, isolate or start, as for ./penstock node.")
+    @Parameters(index = "0", paramLabel = "ACTION", description = "kill, isolate or start, as for the command node.")
     private Action action;
 
     @Parameters(index = "1", paramLabel = "NAME", description = "A region, for instance west.")

@@ -69,6 +69,11 @@ public record Secrets(
         return Base64.getEncoder().encodeToString(derived("metering statement"));
     }
 
+    /** Base64 of the 32 bytes that sign the requests of {@code penstock-admin} to account-service. */
+    public String operatorStatement() {
+        return Base64.getEncoder().encodeToString(derived("operator statement"));
+    }
+
     private String derivedPassword(String purpose) {
         return HexFormat.of().formatHex(derived(purpose), 0, 16);
     }

@@ -9,11 +9,15 @@ import io.penstock.localstack.service.MailSink;
 import io.penstock.localstack.service.Postgres;
 import io.penstock.localstack.service.Service;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * The parts of the product on one machine and what they share.
@@ -28,13 +32,37 @@ public record Stack(Path checkout, StackHome home, Ports ports, Secrets secrets)
     /** The regions of a stack that has more than one. */
     static final List<String> REGION_NAMES = List.of("east", "west");
 
-    /** Waves of services: those of one wave start together, each wave when the one before is ready. */
-    List<List<Service>> waves() {
-        return List.of(
-                List.of(new Postgres(this), new MailSink(this)),
-                List.of(new AccountService(this), new Keycloak(this)),
-                nodes(),
-                List.of(new Billing(this), new ControlPlane(this)));
+    public Programs programs() {
+        return Programs.at(checkout);
+    }
+
+    /** The names of the services that must be ready before this one starts. They precede it in {@link #services}. */
+    List<String> needs(Service service) {
+        List<String> nodes = nodes().stream().map(Service::name).toList();
+        return switch (service) {
+            case AccountService _, Keycloak _ -> List.of("postgres");
+            case BrokerNode _ -> List.of("account-service");
+            case Billing _ -> Stream.concat(nodes.stream(), Stream.of("mail")).toList();
+            case ControlPlane _ ->
+                Stream.concat(nodes.stream(), Stream.of("mail", "keycloak")).toList();
+            default -> List.of();
+        };
+    }
+
+    /** The service with all that it needs, directly or not. A node needs the others, to form a majority. */
+    List<Service> withNeeds(Service wanted) {
+        Set<String> names = new HashSet<>(Set.of(wanted.name()));
+        if (wanted instanceof BrokerNode) {
+            nodes().forEach(node -> names.add(node.name()));
+        }
+        for (Service service : services().reversed()) {
+            if (names.contains(service.name())) {
+                names.addAll(needs(service));
+            }
+        }
+        return services().stream()
+                .filter(service -> names.contains(service.name()))
+                .toList();
     }
 
     /** One broker node a zone. */
@@ -55,7 +83,11 @@ public record Stack(Path checkout, StackHome home, Ports ports, Secrets secrets)
     }
 
     List<Service> services() {
-        return waves().stream().flatMap(List::stream).toList();
+        List<Service> services = new ArrayList<>(
+                List.of(new Postgres(this), new MailSink(this), new AccountService(this), new Keycloak(this)));
+        services.addAll(nodes());
+        services.addAll(List.of(new Billing(this), new ControlPlane(this)));
+        return services;
     }
 
     public String consoleUrl() {

@@ -10,7 +10,8 @@ import java.nio.file.Path;
  * <pre>
  * HOME/state.json        what was started, with pids and ports
  *      secrets.json      passwords and keys made at the first start (0600)
- *      plans.yaml        the plan catalogue, copied from the checkout at the first start
+ *      plans.yaml        the plan catalogue, copied at the first start
+ *      admin.properties  the settings of penstock-admin for this stack (0600)
  *      logs/NAME.log     one log a service
  *      data/NAME/        what survives down and up
  *      cache/            unpacked PostgreSQL, optimised Keycloak
@@ -29,16 +30,7 @@ public record StackHome(Path root) {
         String variable = System.getenv("PENSTOCK_HOME");
         return variable != null && !variable.isBlank()
                 ? at(Path.of(variable))
-                : at(checkout().resolve(".penstock"));
-    }
-
-    /** The checkout this program was built in, as the launcher script says. */
-    public static Path checkout() {
-        String root = System.getProperty("penstock.root");
-        if (root == null) {
-            throw new StackException("start this program with ./penstock, which says where the checkout is");
-        }
-        return Path.of(root);
+                : at(Programs.launchedFrom().resolve(".penstock"));
     }
 
     public Path state() {
@@ -47,6 +39,10 @@ public record StackHome(Path root) {
 
     public Path secrets() {
         return root.resolve("secrets.json");
+    }
+
+    public Path adminSettings() {
+        return root.resolve("admin.properties");
     }
 
     public Path catalog() {

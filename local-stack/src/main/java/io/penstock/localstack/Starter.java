@@ -8,14 +8,16 @@ import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.locks.LockSupport;
 
-/** Starts services wave by wave and waits for each to answer. */
+/** Starts services in the order of their needs and waits for each to answer. */
 final class Starter {
     private static final long POLL_NANOS = Duration.ofMillis(100).toNanos();
     private static final int LOG_TAIL_LINES = 15;
@@ -23,7 +25,7 @@ final class Starter {
     private final Stack stack;
     private final PrintStream out;
 
-    /** Guarded by this: the services of one wave start on threads of their own. */
+    /** Guarded by this: services start on threads of their own. */
     private StackState state;
 
     Starter(Stack stack, StackState state, PrintStream out) {
@@ -33,16 +35,27 @@ final class Starter {
     }
 
     void start() {
-        stack.waves().forEach(this::startTogether);
+        startTogether(stack.services());
     }
 
-    /** Starts services side by side: the nodes of a cluster are ready only once a majority runs. */
+    /**
+     * Starts services side by side, each as soon as those that it needs among them are ready. The nodes of a cluster
+     * are ready only once a majority runs.
+     */
     void startTogether(List<Service> services) {
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            List<Future<?>> starts = services.stream()
-                    .<Future<?>>map(service -> threads.submit(() -> start(service)))
-                    .toList();
-            starts.forEach(Starter::await);
+            Map<String, Future<?>> starts = new LinkedHashMap<>();
+            for (Service service : services) {
+                List<Future<?>> needed = stack.needs(service).stream()
+                        .filter(starts::containsKey)
+                        .<Future<?>>map(starts::get)
+                        .toList();
+                starts.put(service.name(), threads.submit(() -> {
+                    needed.forEach(Starter::await);
+                    start(service);
+                }));
+            }
+            starts.values().forEach(Starter::await);
         }
     }
 
@@ -56,7 +69,7 @@ final class Starter {
             throw new StackException("start failed: " + e.getCause(), e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StackException("interrupted; ./penstock down stops what has started", e);
+            throw new StackException("interrupted; " + Programs.COMMAND + " down stops what has started", e);
         }
     }
 

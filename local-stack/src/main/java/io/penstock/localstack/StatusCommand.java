@@ -137,7 +137,7 @@ final class StatusCommand implements Callable<Integer> {
         view.services().stream()
                 .filter(service -> service.state().equals(State.DEAD.word()))
                 .forEach(dead -> System.out.printf(
-                        "%s has ended: ./penstock logs %s shows why, ./penstock up starts it again.%n",
-                        dead.name(), dead.name()));
+                        "%s has ended: %s logs %s shows why, %s up starts it again.%n",
+                        dead.name(), Programs.COMMAND, dead.name(), Programs.COMMAND));
     }
 }

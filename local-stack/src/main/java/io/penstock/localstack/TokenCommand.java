@@ -74,7 +74,7 @@ final class TokenCommand implements Callable<Integer> {
                     .build();
             return http.send(request, HttpResponse.BodyHandlers.discarding()).statusCode() != 401;
         } catch (IOException e) {
-            throw new StackException(access.endpoint() + " does not answer: run ./penstock up", e);
+            throw new StackException(access.endpoint() + " does not answer: run " + Programs.COMMAND + " up", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StackException("interrupted", e);

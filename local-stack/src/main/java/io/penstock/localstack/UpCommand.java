@@ -41,6 +41,12 @@ final class UpCommand implements Callable<Integer> {
                     "1, or 2 for the regions east and west, joined by gateways. Default: 1; a home keeps its number.")
     private Integer regions;
 
+    @Option(
+            names = "--only",
+            paramLabel = "SERVICE",
+            description = "Starts this service and those that it needs, and no others.")
+    private String only;
+
     @Override
     public Integer call() {
         if (nodes != null && nodes != 1 && nodes != Ports.DEFAULT_NODES) {
@@ -64,9 +70,14 @@ final class UpCommand implements Callable<Integer> {
                     + state.ports().regions() + " and keeps that; another number needs another --home");
         }
         state = new StackState(state.ports().completed(), state.services());
-        Path checkout = StackHome.checkout();
+        Path checkout = Programs.launchedFrom();
         Preflight.check(checkout, folder, state);
         Stack stack = new Stack(checkout, folder, state.ports(), Secrets.loadOrCreate(folder.secrets()));
+        AdminSettings.write(stack);
+        if (only != null) {
+            new Starter(stack, state, System.out).startTogether(stack.withNeeds(stack.service(only)));
+            return 0;
+        }
         long running = state.services().values().stream()
                 .map(Started::alive)
                 .filter(process -> process != null)
@@ -85,8 +96,8 @@ final class UpCommand implements Callable<Integer> {
             return "";
         }
         return stack.regions().stream()
-                .map(region -> "  Region %-4s %s      lose it with ./penstock region kill %s%n"
-                        .formatted(region.name(), region.clientUrl(), region.name()))
+                .map(region -> "  Region %-4s %s      lose it with %s region kill %s%n"
+                        .formatted(region.name(), region.clientUrl(), Programs.COMMAND, region.name()))
                 .collect(Collectors.joining());
     }
 
@@ -106,9 +117,9 @@ final class UpCommand implements Callable<Integer> {
                   Staff       %s  password %s      sign in at the console
                   Plans       %s
 
-                From Terraform:  ./penstock terraform -chdir=terraform/examples/quickstart apply
+                %s
 
-                Stop with ./penstock down; the data stays in %s.
+                Stop with %s down; the data stays in %s.
                 """,
                 stack.consoleUrl(),
                 stack.mailUrl(),
@@ -121,6 +132,10 @@ final class UpCommand implements Callable<Integer> {
                 StaffLogin.EMAIL,
                 stack.secrets().staffLogin(),
                 stack.home().catalog(),
+                stack.programs().packaged()
+                        ? "For REST and Terraform:  eval \"$(" + Programs.COMMAND + " token)\""
+                        : "From Terraform:  ./penstock terraform -chdir=terraform/examples/quickstart apply",
+                Programs.COMMAND,
                 stack.home().root());
     }
 }

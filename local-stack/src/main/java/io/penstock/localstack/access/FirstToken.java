@@ -1,6 +1,7 @@
 package io.penstock.localstack.access;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.penstock.localstack.Programs;
 import io.penstock.localstack.StackException;
 import java.net.URI;
 import java.security.SecureRandom;
@@ -121,8 +122,8 @@ public final class FirstToken {
                 return found;
             }
             if (System.nanoTime() > end) {
-                throw new StackException(
-                        what + " did not come within a minute; ./penstock logs control-plane may tell why");
+                throw new StackException(what + " did not come within a minute; " + Programs.COMMAND
+                        + " logs control-plane may tell why");
             }
             LockSupport.parkNanos(POLL_NANOS);
         }

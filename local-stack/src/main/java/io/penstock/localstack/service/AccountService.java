@@ -45,12 +45,12 @@ public final class AccountService implements Service {
         variables.put("QUARKUS_DATASOURCE_PASSWORD", stack.secrets().accountDatabase());
         variables.put("PENSTOCK_STATEMENT_SECRET", stack.secrets().statement());
         variables.put("PENSTOCK_STATEMENT_BILLING_SECRET", stack.secrets().meteringStatement());
+        variables.put("PENSTOCK_STATEMENT_OPERATOR_SECRET", stack.secrets().operatorStatement());
         variables.put("PENSTOCK_KEYSTORE_DIR", folder.resolve("keys").toString());
         variables.put("PENSTOCK_KEYSTORE_KEK_FILE", folder.resolve("kek").toString());
         variables.put("PENSTOCK_BOOTSTRAP_DIR", publicFiles(stack).toString());
         variables.putAll(stack.brokerVariables());
-        return QuarkusApplication.start(
-                stack.checkout().resolve("account-service/service/target/quarkus-app"), folder, variables);
+        return QuarkusApplication.start(stack.programs().accountService(), folder, variables);
     }
 
     @Override

@@ -28,7 +28,7 @@ public final class Billing implements Service {
         Path catalog = stack.home().catalog();
         try {
             if (!Files.exists(catalog)) {
-                Files.copy(stack.checkout().resolve("billing/plans.yaml"), catalog);
+                Folders.copyWritable(stack.programs().catalog(), catalog);
             }
         } catch (IOException e) {
             throw new StackException("the plan catalogue cannot be copied to " + catalog + ": " + e, e);
@@ -56,10 +56,7 @@ public final class Billing implements Service {
         variables.putAll(stack.brokerVariables());
         variables.put("PENSTOCK_CATALOG_FILE", stack.home().catalog().toString());
         variables.put("PENSTOCK_CLOCK_MOVABLE", "true");
-        return QuarkusApplication.start(
-                stack.checkout().resolve("billing/target/quarkus-app"),
-                stack.home().data(name()),
-                variables);
+        return QuarkusApplication.start(stack.programs().billing(), stack.home().data(name()), variables);
     }
 
     @Override

@@ -57,7 +57,7 @@ public final class BrokerNode implements Service {
         Path folder = stack.home().data(name());
         Path operator = AccountService.publicFiles(stack).resolve("operator.conf");
         String configuration = """
-                # Written at every start by ./penstock up; edit the copy you start yourself, not this file.
+                # Written at every start by penstock up; edit the copy you start yourself, not this file.
                 server_name: %s
                 server_tags: ["az:%s"]
                 listen: "127.0.0.1:%d"
@@ -163,9 +163,7 @@ public final class BrokerNode implements Service {
         Path folder = stack.home().data(name());
         return new ProcessSpec(
                 List.of(
-                        stack.checkout()
-                                .resolve("data-plane/server/target/dist/nats-server")
-                                .toString(),
+                        stack.programs().broker().toString(),
                         "-c",
                         folder.resolve("node.conf").toString()),
                 folder,

@@ -43,9 +43,7 @@ public final class ControlPlane implements Service {
         variables.put("PENSTOCK_BILLING_SECRET", stack.secrets().billingStatement());
         variables.put("PENSTOCK_PUBLIC_URL", stack.consoleUrl());
         variables.put("PENSTOCK_IDENTITY_URL", stack.keycloakUrl());
-        variables.put(
-                "PENSTOCK_CONSOLE_DIRECTORY",
-                stack.checkout().resolve("web-console/dist").toString());
+        stack.programs().console().ifPresent(files -> variables.put("PENSTOCK_CONSOLE_DIRECTORY", files.toString()));
         regions(variables);
         variables.put("PENSTOCK_HISTORY_INTERVAL", "5s");
         variables.put("PENSTOCK_HISTORY_IDLE_INTERVAL", "5m");
@@ -55,9 +53,7 @@ public final class ControlPlane implements Service {
                 "PENSTOCK_STREAMS_PRODUCTION_REPLICAS",
                 Integer.toString(stack.ports().nodesPerRegion()));
         return QuarkusApplication.start(
-                stack.checkout().resolve("control-plane/target/quarkus-app"),
-                stack.home().data(name()),
-                variables);
+                stack.programs().controlPlane(), stack.home().data(name()), variables);
     }
 
     private void regions(Map<String, String> variables) {

@@ -34,9 +34,7 @@ public final class MailSink implements Service {
                         "-XX:+UseSerialGC",
                         "-XX:TieredStopAtLevel=1",
                         "-jar",
-                        stack.checkout()
-                                .resolve("local-stack/target/penstock-local-stack.jar")
-                                .toString(),
+                        stack.programs().localStack().toString(),
                         "mail-sink",
                         "--smtp-port",
                         Integer.toString(stack.ports().smtp()),

@@ -59,11 +59,17 @@ public final class Postgres implements Service {
 
     @Override
     public void prepare() {
-        Path binaries = PostgresBinaries.unpack(stack.home().cache());
+        Path binaries = binaries();
         Path data = stack.home().data("postgres").resolve("cluster");
         if (!Files.exists(data.resolve("PG_VERSION"))) {
             initialise(binaries, data);
         }
+    }
+
+    private Path binaries() {
+        return stack.programs()
+                .postgres()
+                .orElseGet(() -> PostgresBinaries.unpack(stack.home().cache()));
     }
 
     private void initialise(Path binaries, Path data) {
@@ -106,7 +112,7 @@ public final class Postgres implements Service {
 
     @Override
     public ProcessSpec process() {
-        Path binaries = PostgresBinaries.unpack(stack.home().cache());
+        Path binaries = binaries();
         Path folder = stack.home().data("postgres");
         List<String> command = asNonRoot();
         command.addAll(List.of(

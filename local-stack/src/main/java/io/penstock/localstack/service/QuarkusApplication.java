@@ -10,7 +10,7 @@ import java.util.Map;
 final class QuarkusApplication {
     private QuarkusApplication() {}
 
-    static ProcessSpec start(Path application, Path folder, Map<String, String> variables) {
+    static ProcessSpec start(Path jar, Path folder, Map<String, String> variables) {
         return new ProcessSpec(
                 List.of(
                         Java.executable(),
@@ -22,7 +22,7 @@ final class QuarkusApplication {
                         "--enable-native-access=ALL-UNNAMED",
                         "-Djava.util.logging.manager=org.jboss.logmanager.LogManager",
                         "-jar",
-                        application.resolve("quarkus-run.jar").toString()),
+                        jar.toString()),
                 folder,
                 variables);
     }

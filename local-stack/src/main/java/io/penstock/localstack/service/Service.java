@@ -16,7 +16,7 @@ public interface Service {
     /** Whether it answers; called again and again until it does, the process ends, or {@link #startLimit} is over. */
     boolean ready();
 
-    /** What follows once it is ready and before the next wave starts. */
+    /** What follows once it is ready and before the services that need it start. */
     default void afterStart() {}
 
     /** How long a start may take on a slow machine. */

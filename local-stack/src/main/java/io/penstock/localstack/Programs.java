@@ -1,0 +1,97 @@
+package io.penstock.localstack;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Where the built programs are: in the build folders of a checkout, or in an unpacked release archive.
+ *
+ * @param root the checkout or the archive's top folder
+ * @param packaged whether it is an archive, which may be read-only
+ */
+public record Programs(Path root, boolean packaged) {
+    /** How the user calls this program, for messages. */
+    public static final String COMMAND = System.getProperty("penstock.command", "./penstock");
+
+    public static Programs at(Path root) {
+        return new Programs(root, Files.isDirectory(root.resolve("lib/runtime")));
+    }
+
+    /** The folder that the launcher script names. */
+    static Path launchedFrom() {
+        String root = System.getProperty("penstock.root");
+        if (root == null) {
+            throw new StackException("start this program with ./penstock, which says where the programs are");
+        }
+        return Path.of(root);
+    }
+
+    public Path broker() {
+        return either("data-plane/server/target/dist/nats-server", "lib/broker/nats-server");
+    }
+
+    public Path accountService() {
+        return quarkus("account-service/service", "account-service");
+    }
+
+    public Path controlPlane() {
+        return quarkus("control-plane", "control-plane");
+    }
+
+    public Path billing() {
+        return quarkus("billing", "billing");
+    }
+
+    /** The jar of {@code penstock-admin}. */
+    public Path admin() {
+        return either("deploy/admin/target/penstock-admin.jar", "lib/admin/penstock-admin.jar");
+    }
+
+    /** The jar of this program. */
+    public Path localStack() {
+        return either("local-stack/target/penstock-local-stack.jar", "lib/local-stack/penstock-local-stack.jar");
+    }
+
+    /** The folder that holds {@code keycloak-VERSION}. In an archive, that Keycloak is already built. */
+    public Path keycloak() {
+        return either("local-stack/target/keycloak", "lib/keycloak");
+    }
+
+    /** The folder with the realm and the theme. */
+    public Path keycloakSources() {
+        return either("control-plane/src/main/keycloak", "share/keycloak");
+    }
+
+    public Path catalog() {
+        return either("billing/plans.yaml", "share/plans.yaml");
+    }
+
+    /** The console's files, unless the control plane serves those in its jar. */
+    public Optional<Path> console() {
+        return packaged ? Optional.empty() : Optional.of(root.resolve("web-console/dist"));
+    }
+
+    /** An unpacked PostgreSQL server. A checkout has it as an archive on the class path instead. */
+    public Optional<Path> postgres() {
+        return packaged ? Optional.of(root.resolve("lib/postgresql-server")) : Optional.empty();
+    }
+
+    /** One message for each program that a start needs and that is not there. */
+    List<String> missing() {
+        String remedy = packaged ? " is missing: unpack the archive again" : " is not built: run ./penstock build";
+        return List.of(broker(), accountService(), controlPlane(), billing(), admin(), keycloak()).stream()
+                .filter(program -> !Files.exists(program))
+                .map(program -> root.relativize(program) + remedy)
+                .toList();
+    }
+
+    private Path quarkus(String module, String name) {
+        return either(module + "/target/quarkus-app", "lib/" + name).resolve("quarkus-run.jar");
+    }
+
+    private Path either(String inCheckout, String inArchive) {
+        return root.resolve(packaged ? inArchive : inCheckout);
+    }
+}
