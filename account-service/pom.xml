@@ -14,6 +14,7 @@
   <modules>
     <module>claims</module>
     <module>statement</module>
+    <module>support</module>
     <module>service</module>
   </modules>
 </project>

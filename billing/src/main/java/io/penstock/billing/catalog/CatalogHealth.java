@@ -1,5 +1,7 @@
 package io.penstock.billing.catalog;
 
+import io.penstock.support.observe.GaugeSource;
+import io.penstock.support.observe.Gauges;
 import jakarta.inject.Singleton;
 import org.eclipse.microprofile.health.HealthCheck;
 import org.eclipse.microprofile.health.HealthCheckResponse;
@@ -9,7 +11,7 @@ import org.eclipse.microprofile.health.Readiness;
 /** Shows a refused edit. The check stays up, because the service works on with the previous catalogue. */
 @Readiness
 @Singleton
-class CatalogHealth implements HealthCheck {
+class CatalogHealth implements HealthCheck, GaugeSource {
     private final Catalog catalog;
 
     CatalogHealth(Catalog catalog) {
@@ -22,5 +24,18 @@ class CatalogHealth implements HealthCheck {
                 HealthCheckResponse.named("catalog").up();
         catalog.refusal().ifPresent(refusal -> response.withData("refused_edit", refusal));
         return response.build();
+    }
+
+    @Override
+    public String name() {
+        return "catalog";
+    }
+
+    @Override
+    public void read(Gauges gauges) {
+        gauges.add(
+                "penstock_catalog_edit_refused",
+                "Whether the catalogue file holds an edit that was refused.",
+                catalog.refusal().isPresent() ? 1 : 0);
     }
 }

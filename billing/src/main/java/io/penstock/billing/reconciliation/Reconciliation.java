@@ -28,6 +28,8 @@ public class Reconciliation {
     private final LedgerChecks ledger;
     private final PaymentAlerts payments;
 
+    private volatile long failedChecks;
+
     public record Result(Instant checkedAt, List<Check> checks) {}
 
     Reconciliation(
@@ -62,6 +64,11 @@ public class Reconciliation {
         return result();
     }
 
+    /** In this process's last run; 0 before the first. */
+    public long failedChecks() {
+        return failedChecks;
+    }
+
     private Result result() {
         return transactions.worker(() -> {
             List<Check> checks = new ArrayList<>();
@@ -70,6 +77,7 @@ public class Reconciliation {
             checks.addAll(ledger.run());
             checks.add(Check.of(
                     "payments", payments.open(), "No disputes, failed refunds or payments without an outcome"));
+            failedChecks = checks.stream().filter(check -> !check.ok()).count();
             return new Result(clock.now(), checks);
         });
     }

@@ -4,19 +4,25 @@ import io.penstock.controlplane.accountservice.AccountService.Reason;
 import io.penstock.statement.Statement;
 import io.penstock.statement.StatementSecret;
 import io.penstock.statement.StatementSigner;
+import io.penstock.support.observe.RequestTrace;
 import jakarta.ws.rs.client.ClientRequestContext;
 import jakarta.ws.rs.client.ClientRequestFilter;
+import jakarta.ws.rs.client.ClientResponseContext;
+import jakarta.ws.rs.client.ClientResponseFilter;
 import jakarta.ws.rs.core.MediaType;
 import java.io.IOException;
 import java.lang.annotation.Annotation;
 import java.time.Clock;
 import java.util.List;
+import java.util.function.IntConsumer;
 import org.jboss.resteasy.reactive.client.impl.RestClientRequestContext;
 
-/** Signs a request to the internal API of account-service or billing. */
-public final class StatementFilter implements ClientRequestFilter {
+/** Signs a request to the internal API of account-service or billing, and passes on its request id and trace. */
+public final class StatementFilter implements ClientRequestFilter, ClientResponseFilter {
     /** The request property that holds the {@link Reason}. A client interface passes it as the first argument instead. */
     public static final String REASON = Reason.class.getName();
+
+    private static final String END_OF_SPAN = RequestTrace.class.getName();
 
     private final StatementSigner signer;
     private final Clock clock;
@@ -34,6 +40,18 @@ public final class StatementFilter implements ClientRequestFilter {
                 statement, request.getMethod(), request.getUri().getRawPath(), body(request), clock.instant());
         request.getHeaders().putSingle("X-Request-Id", why.requestId());
         request.getHeaders().putSingle(StatementSigner.HEADER, signature);
+        RequestTrace.current()
+                .ifPresent(trace -> request.setProperty(
+                        END_OF_SPAN,
+                        trace.call(
+                                why.action(), request.getMethod(), request.getUri(), request.getHeaders()::putSingle)));
+    }
+
+    @Override
+    public void filter(ClientRequestContext request, ClientResponseContext response) {
+        if (request.getProperty(END_OF_SPAN) instanceof IntConsumer end && response.getStatus() > 0) {
+            end.accept(response.getStatus());
+        }
     }
 
     private static Reason reason(ClientRequestContext request) {

@@ -1,7 +1,10 @@
 package io.penstock.controlplane.mail;
 
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.quarkus.mailer.Mail;
 import io.quarkus.mailer.reactive.ReactiveMailer;
+import io.quarkus.runtime.Startup;
 import io.smallrye.mutiny.Uni;
 import io.vertx.core.Vertx;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -13,6 +16,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.jboss.logging.Logger;
 
 /** Sends mails in our dress, as text and HTML, with a few tries. Blocks: not on the way of an answer. */
+@Startup
 @ApplicationScoped
 public class Mails {
     private static final Logger LOG = Logger.getLogger(Mails.class);
@@ -27,6 +31,17 @@ public class Mails {
 
     @ConfigProperty(name = "penstock.public-url")
     URI publicUrl;
+
+    private final Counter sent;
+    private final Counter failures;
+
+    Mails(MeterRegistry registry) {
+        var attempts = Counter.builder("penstock.mail.attempts")
+                .description("Attempts to hand a mail to the SMTP server.")
+                .withRegistry(registry);
+        sent = attempts.withTag("outcome", "sent");
+        failures = attempts.withTag("outcome", "failed");
+    }
 
     /** `html` is what stands below the title; text of users in it must be {@link #escaped}. */
     public void send(String to, String subject, String text, String title, String html) {
@@ -58,11 +73,17 @@ public class Mails {
      * has come, and then waits for it for ever.
      */
     private void sendOnce(Mail mail) {
-        Uni.createFrom()
-                .deferred(() -> mailer.send(mail))
-                .runSubscriptionOn(task -> vertx.getOrCreateContext().runOnContext(ignored -> task.run()))
-                .await()
-                .atMost(ATTEMPT_LIMIT);
+        try {
+            Uni.createFrom()
+                    .deferred(() -> mailer.send(mail))
+                    .runSubscriptionOn(task -> vertx.getOrCreateContext().runOnContext(ignored -> task.run()))
+                    .await()
+                    .atMost(ATTEMPT_LIMIT);
+            sent.increment();
+        } catch (RuntimeException failed) {
+            failures.increment();
+            throw failed;
+        }
     }
 
     /** An address of the console. */

@@ -1,0 +1,102 @@
+package io.penstock.billing;
+
+import io.penstock.billing.clock.BillingClock;
+import io.penstock.billing.metering.IntakeProgress;
+import io.penstock.billing.money.BillingPeriod;
+import io.penstock.billing.reconciliation.Reconciliation;
+import io.penstock.billing.store.Sql;
+import io.penstock.billing.store.Transactions;
+import io.penstock.billing.subscription.MonthClose;
+import io.penstock.support.observe.Audience;
+import io.penstock.support.observe.GaugeSource;
+import io.penstock.support.observe.Gauges;
+import jakarta.enterprise.inject.Produces;
+import jakarta.inject.Singleton;
+import java.time.Duration;
+import java.time.Instant;
+
+/** Reports to the operator how far usage, invoices and the queues of background work are behind. */
+@Singleton
+class ServiceGauges implements GaugeSource {
+    private final Transactions transactions;
+    private final Sql sql;
+    private final BillingClock clock;
+    private final IntakeProgress intake;
+    private final Reconciliation reconciliation;
+
+    ServiceGauges(
+            Transactions transactions,
+            Sql sql,
+            BillingClock clock,
+            IntakeProgress intake,
+            Reconciliation reconciliation) {
+        this.transactions = transactions;
+        this.sql = sql;
+        this.clock = clock;
+        this.intake = intake;
+        this.reconciliation = reconciliation;
+    }
+
+    @Produces
+    static Audience audience() {
+        return Audience.INTERNAL;
+    }
+
+    @Override
+    public String name() {
+        return "database";
+    }
+
+    @Override
+    public void read(Gauges gauges) {
+        Instant now = clock.now();
+        gauges.add(
+                "penstock_reconciliation_failed_checks",
+                "Checks that failed in this process's last reconciliation.",
+                reconciliation.failedChecks());
+        transactions.worker(() -> {
+            // Mails are retried by the real time, not by billing's clock.
+            queue(gauges, "billing_mails", "notice", "attempts", Instant.now());
+            queue(gauges, "payment_webhooks", "webhook_inbox", "tries", now);
+            intake.drainedAt()
+                    .ifPresent(drained -> gauges.add(
+                            "penstock_usage_lag_seconds",
+                            "Time since all regions' usage reports were last read to their end.",
+                            Math.max(0, Duration.between(drained, now).toSeconds())));
+            invoices(gauges, now);
+            return null;
+        });
+    }
+
+    /** {@code tries} counts the attempt that is under way too. */
+    private void queue(Gauges gauges, String name, String table, String tries, Instant now) {
+        long[] figures = sql.first(
+                        """
+                        select count(*), count(*) filter (where %s > 1),
+                               greatest(0, extract(epoch from ?::timestamptz - min(next_at)))::bigint
+                        from %s where next_at is not null
+                        """.formatted(tries, table),
+                        row -> new long[] {row.getLong(1), row.getLong(2), row.getLong(3)},
+                        now)
+                .orElseThrow();
+        gauges.queue(name, figures[0], figures[1], figures[2]);
+    }
+
+    private void invoices(Gauges gauges, Instant now) {
+        BillingPeriod lastDue =
+                BillingPeriod.of(now.minus(MonthClose.COLLECTION_WINDOW)).previous();
+        gauges.add(
+                "penstock_invoice_run_waiting_organizations",
+                "Organisations with a month that is due and not closed.",
+                count("subscription where open_month <= ?", lastDue.start()));
+        gauges.add(
+                "penstock_invoices_overdue",
+                "Open invoices past their due date.",
+                count("invoice where status = 'OPEN' and due_at < ?", now));
+    }
+
+    private long count(String rows, Instant time) {
+        return sql.first("select count(*) from " + rows, row -> row.getLong(1), time)
+                .orElseThrow();
+    }
+}
