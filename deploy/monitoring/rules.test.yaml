@@ -1,0 +1,664 @@
+# promtool test rules rules.test.yaml
+rule_files: [rules.yaml]
+evaluation_interval: 1m
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="penstock-broker",instance="n1"}', values: 1x16 0x3}
+    alert_rule_test:
+      - alertname: PenstockNodeDown
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: penstock-broker, instance: n1}
+            exp_annotations: {summary: "Node n1 does not answer.", runbook: "docs/operations/runbooks.md#node-down"}
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="penstock-broker",instance="n1"}', values: 1x18 0 0}
+    alert_rule_test:
+      - {alertname: PenstockNodeDown, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_cluster_nodes{job="penstock-broker",instance="n1"}', values: 3x10 2x9}
+    alert_rule_test:
+      - alertname: PenstockNodeMissing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: penstock-broker, instance: n1}
+            exp_annotations: {summary: "Node n1 has lost its routes to another node.", runbook: "docs/operations/runbooks.md#node-down"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_cluster_nodes{job="penstock-broker",instance="n1"}', values: 3x10 2x2 3x6}
+    alert_rule_test:
+      - {alertname: PenstockNodeMissing, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_server_healthy{job="penstock-broker",instance="n1"}', values: 1x10 0x9}
+    alert_rule_test:
+      - alertname: PenstockNodeUnhealthy
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: penstock-broker, instance: n1}
+            exp_annotations: {summary: "/healthz of node n1 fails.", runbook: "docs/operations/runbooks.md#node-unhealthy"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_server_healthy{job="penstock-broker",instance="n1"}', values: 1x17 0x2}
+    alert_rule_test:
+      - {alertname: PenstockNodeUnhealthy, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_disk_free_bytes{job="penstock-broker",instance="n1"}', values: 40000-100x90}
+      - {series: 'penstock_disk_reserve_bytes{job="penstock-broker",instance="n1"}', values: 1000x90}
+    alert_rule_test:
+      - alertname: PenstockDiskFilling
+        eval_time: 90m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: penstock-broker, instance: n1}
+            exp_annotations: {summary: "The disk of node n1 reaches its reserve within 6 hours.", runbook: "docs/operations/runbooks.md#disk-filling"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_disk_free_bytes{job="penstock-broker",instance="n1"}', values: 40000-50x90}
+      - {series: 'penstock_disk_reserve_bytes{job="penstock-broker",instance="n1"}', values: 1000x90}
+    alert_rule_test:
+      - {alertname: PenstockDiskFilling, eval_time: 90m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_storage_write_failures_total{job="penstock-broker",instance="n1"}', values: 0+1x20}
+    alert_rule_test:
+      - alertname: PenstockWritesFailing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: penstock-broker, instance: n1}
+            exp_annotations: {summary: "The disk of node n1 refuses writes.", runbook: "docs/operations/runbooks.md#disk-filling"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_storage_write_failures_total{job="penstock-broker",instance="n1"}', values: 7x20}
+    alert_rule_test:
+      - {alertname: PenstockWritesFailing, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_journal_publishers_wait{job="penstock-broker",instance="n1"}', values: 0x17 1x2}
+    alert_rule_test:
+      - alertname: PenstockPublishersWait
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: penstock-broker, instance: n1}
+            exp_annotations: {summary: "Publishers on node n1 wait for checkpoints.", runbook: "docs/operations/runbooks.md#slow-publishes"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_journal_publishers_wait{job="penstock-broker",instance="n1"}', values: 0x19 1}
+    alert_rule_test:
+      - {alertname: PenstockPublishersWait, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_jetstream_publish_seconds_bucket{job="penstock-broker",instance="n1",le="0.1"}', values: 0+980x20}
+      - {series: 'penstock_jetstream_publish_seconds_bucket{job="penstock-broker",instance="n1",le="1.0"}', values: 0+1000x20}
+      - {series: 'penstock_jetstream_publish_seconds_bucket{job="penstock-broker",instance="n1",le="+Inf"}', values: 0+1000x20}
+    alert_rule_test:
+      - alertname: PenstockSlowPublishes
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-broker, instance: n1}
+            exp_annotations: {summary: "More than 1% of publishes on node n1 take over 100 ms.", runbook: "docs/operations/runbooks.md#slow-publishes"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_jetstream_publish_seconds_bucket{job="penstock-broker",instance="n1",le="0.1"}', values: 0+995x20}
+      - {series: 'penstock_jetstream_publish_seconds_bucket{job="penstock-broker",instance="n1",le="1.0"}', values: 0+1000x20}
+      - {series: 'penstock_jetstream_publish_seconds_bucket{job="penstock-broker",instance="n1",le="+Inf"}', values: 0+1000x20}
+    alert_rule_test:
+      - {alertname: PenstockSlowPublishes, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_repair_lost_messages_total{job="penstock-broker",instance="n1"}', values: 0+1x20}
+    alert_rule_test:
+      - alertname: PenstockMessagesLost
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: penstock-broker, instance: n1}
+            exp_annotations: {summary: "Node n1 found messages that no replica can read.", runbook: "docs/operations/runbooks.md#damage"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_repair_lost_messages_total{job="penstock-broker",instance="n1"}', values: 7x20}
+    alert_rule_test:
+      - {alertname: PenstockMessagesLost, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_repair_unmendable_total{job="penstock-broker",instance="n1"}', values: 0x20}
+      - {series: 'penstock_repair_undecided_total{job="penstock-broker",instance="n1"}', values: 0x9 1x10}
+    alert_rule_test:
+      - alertname: PenstockRepairStuck
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: penstock-broker, instance: n1}
+            exp_annotations: {summary: "Node n1 cannot repair a stream.", runbook: "docs/operations/runbooks.md#damage"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_repair_unmendable_total{job="penstock-broker",instance="n1"}', values: 2x20}
+      - {series: 'penstock_repair_undecided_total{job="penstock-broker",instance="n1"}', values: 1x20}
+    alert_rule_test:
+      - {alertname: PenstockRepairStuck, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_storage_damaged_total{job="penstock-broker",instance="n1"}', values: 0x9 1x10}
+      - {series: 'penstock_storage_set_aside{job="penstock-broker",instance="n1"}', values: 1x20}
+    alert_rule_test:
+      - alertname: PenstockDamageFound
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-broker, instance: n1}
+            exp_annotations: {summary: "Node n1 found damaged data.", runbook: "docs/operations/runbooks.md#damage"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_storage_damaged_total{job="penstock-broker",instance="n1"}', values: 1x20}
+      - {series: 'penstock_storage_set_aside{job="penstock-broker",instance="n1"}', values: 0x20}
+    alert_rule_test:
+      - {alertname: PenstockDamageFound, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_memory_refusals_total{job="penstock-broker",instance="n1",budget="jetstream"}', values: 0+1x20}
+    alert_rule_test:
+      - alertname: PenstockMemoryRefused
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-broker, instance: n1, budget: jetstream}
+            exp_annotations: {summary: "Node n1 refuses memory of the budget jetstream.", runbook: "docs/operations/runbooks.md#memory"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_memory_refusals_total{job="penstock-broker",instance="n1",budget="jetstream"}', values: 7x20}
+    alert_rule_test:
+      - {alertname: PenstockMemoryRefused, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_direct_allocation_failures_total{job="penstock-broker",instance="n1"}', values: 0+1x20}
+    alert_rule_test:
+      - alertname: PenstockDirectMemoryUsedUp
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-broker, instance: n1}
+            exp_annotations: {summary: "Node n1 ran out of direct memory.", runbook: "docs/operations/runbooks.md#memory"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_direct_allocation_failures_total{job="penstock-broker",instance="n1"}', values: 7x20}
+    alert_rule_test:
+      - {alertname: PenstockDirectMemoryUsedUp, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_slow_routes_total{job="penstock-broker",instance="n1"}', values: 0+1x20}
+    alert_rule_test:
+      - alertname: PenstockSlowRoutes
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-broker, instance: n1}
+            exp_annotations: {summary: "Node n1 closed a route that was not read.", runbook: "docs/operations/runbooks.md#slow-routes"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_slow_routes_total{job="penstock-broker",instance="n1"}', values: 7x20}
+    alert_rule_test:
+      - {alertname: PenstockSlowRoutes, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_gateway_connected{job="penstock-broker",instance="n1",region="west"}', values: 1x10 0x9}
+    alert_rule_test:
+      - alertname: PenstockRegionUnreachable
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: penstock-broker, instance: n1, region: west}
+            exp_annotations: {summary: "Node n1 cannot reach region west.", runbook: "docs/operations/runbooks.md#region-unreachable"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_gateway_connected{job="penstock-broker",instance="n1",region="west"}', values: 1x17 0x2}
+    alert_rule_test:
+      - {alertname: PenstockRegionUnreachable, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_metering_report_age_seconds{job="penstock-broker",instance="n1"}', values: 0+60x20}
+    alert_rule_test:
+      - alertname: PenstockUsageNotReported
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-broker, instance: n1}
+            exp_annotations: {summary: "Node n1 does not report its usage.", runbook: "docs/operations/runbooks.md#usage"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_metering_report_age_seconds{job="penstock-broker",instance="n1"}', values: 5x20}
+    alert_rule_test:
+      - {alertname: PenstockUsageNotReported, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="penstock-control-plane",instance="a"}', values: 0x20}
+      - {series: 'up{job="penstock-control-plane",instance="b"}', values: 1x15 0x4}
+    alert_rule_test:
+      - alertname: PenstockServiceDown
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: penstock-control-plane}
+            exp_annotations: {summary: "No process of penstock-control-plane answers.", runbook: "docs/operations/runbooks.md#service-down"}
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="penstock-control-plane",instance="a"}', values: 0x20}
+      - {series: 'up{job="penstock-control-plane",instance="b"}', values: 1x20}
+    alert_rule_test:
+      - {alertname: PenstockServiceDown, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="penstock-control-plane",instance="a"}', values: 1x5 0x14}
+    alert_rule_test:
+      - alertname: PenstockReplicaDown
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-control-plane, instance: a}
+            exp_annotations: {summary: "penstock-control-plane at a does not answer.", runbook: "docs/operations/runbooks.md#service-down"}
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="penstock-control-plane",instance="a"}', values: 1x15 0x4}
+    alert_rule_test:
+      - {alertname: PenstockReplicaDown, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="penstock-broker",instance="n1"}', values: 1x20}
+      - {series: 'up{job="penstock-control-plane",instance="a"}', values: 1x20}
+    alert_rule_test:
+      - alertname: PenstockNotScraped
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: penstock-account-service}
+            exp_annotations: {summary: "Prometheus has no target for penstock-account-service.", runbook: "docs/operations/runbooks.md#not-scraped"}
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="penstock-broker",instance="n1"}', values: 1x20}
+      - {series: 'up{job="penstock-control-plane",instance="a"}', values: 1x20}
+      - {series: 'up{job="penstock-account-service",instance="a"}', values: 1x20}
+    alert_rule_test:
+      - {alertname: PenstockNotScraped, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_service_ready{job="penstock-control-plane",instance="a"}', values: 1x10 0x9}
+    alert_rule_test:
+      - alertname: PenstockServiceNotReady
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: penstock-control-plane, instance: a}
+            exp_annotations: {summary: "penstock-control-plane at a is not ready.", runbook: "docs/operations/runbooks.md#service-not-ready"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_service_ready{job="penstock-control-plane",instance="a"}', values: 0x3 1x16}
+    alert_rule_test:
+      - {alertname: PenstockServiceNotReady, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_metrics_source_up{job="penstock-control-plane",instance="a",source="database"}', values: 1x10 0x9}
+    alert_rule_test:
+      - alertname: PenstockMetricsUnreadable
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-control-plane, instance: a, source: database}
+            exp_annotations: {summary: "penstock-control-plane at a cannot read its database gauges.", runbook: "docs/operations/runbooks.md#service-not-ready"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_metrics_source_up{job="penstock-control-plane",instance="a",source="database"}', values: 1x18 0 0}
+    alert_rule_test:
+      - {alertname: PenstockMetricsUnreadable, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'http_server_requests_seconds_count{job="penstock-control-plane",instance="a",status="200"}', values: 0+90x20}
+      - {series: 'http_server_requests_seconds_count{job="penstock-control-plane",instance="a",status="503"}', values: 0+10x20}
+    alert_rule_test:
+      - alertname: PenstockRequestsFailing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: penstock-control-plane}
+            exp_annotations: {summary: "More than 5% of the requests to penstock-control-plane fail.", runbook: "docs/operations/runbooks.md#requests-failing"}
+  - interval: 1m
+    input_series:
+      - {series: 'http_server_requests_seconds_count{job="penstock-control-plane",instance="a",status="200"}', values: 0+98x20}
+      - {series: 'http_server_requests_seconds_count{job="penstock-control-plane",instance="a",status="503"}', values: 0+2x20}
+    alert_rule_test:
+      - {alertname: PenstockRequestsFailing, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'agroal_awaiting_count{job="penstock-control-plane",instance="a"}', values: 0x10 4x9}
+    alert_rule_test:
+      - alertname: PenstockDatabasePoolExhausted
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-control-plane, instance: a}
+            exp_annotations: {summary: "Requests of penstock-control-plane at a wait for database connections.", runbook: "docs/operations/runbooks.md#database-pool"}
+  - interval: 1m
+    input_series:
+      - {series: 'agroal_awaiting_count{job="penstock-control-plane",instance="a"}', values: 0x18 4 4}
+    alert_rule_test:
+      - {alertname: PenstockDatabasePoolExhausted, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_queue_delay_seconds{job="penstock-control-plane",instance="a",queue="account_sync"}', values: 0+60x20}
+    alert_rule_test:
+      - alertname: PenstockAccountsNotSynced
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, queue: account_sync}
+            exp_annotations: {summary: "A change of an account has not reached the nodes for 5 minutes.", runbook: "docs/operations/runbooks.md#claims-not-pushed"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_queue_delay_seconds{job="penstock-control-plane",instance="a",queue="account_sync"}', values: 20x20}
+      - {series: 'penstock_queue_delay_seconds{job="penstock-control-plane",instance="a",queue="samples"}', values: 900x20}
+    alert_rule_test:
+      - {alertname: PenstockAccountsNotSynced, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_accounts{job="penstock-account-service",instance="a",sync="failed"}', values: 0x10 2x9}
+    alert_rule_test:
+      - alertname: PenstockClaimsNotPushed
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, sync: failed}
+            exp_annotations: {summary: "account-service cannot push the claims of some accounts.", runbook: "docs/operations/runbooks.md#claims-not-pushed"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_accounts{job="penstock-account-service",instance="a",sync="failed"}', values: 0x20}
+      - {series: 'penstock_accounts{job="penstock-account-service",instance="a",sync="synced"}', values: 9x20}
+    alert_rule_test:
+      - {alertname: PenstockClaimsNotPushed, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_broker_connected{job="penstock-account-service",instance="a",region="default"}', values: 1x15 0x4}
+    alert_rule_test:
+      - alertname: PenstockBrokerUnreachable
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: penstock-account-service, instance: a, region: default}
+            exp_annotations: {summary: "account-service at a reaches no node of region default.", runbook: "docs/operations/runbooks.md#claims-not-pushed"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_broker_connected{job="penstock-account-service",instance="a",region="default"}', values: 1x19 0}
+    alert_rule_test:
+      - {alertname: PenstockBrokerUnreachable, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_queue_delay_seconds{job="penstock-control-plane",instance="a",queue="due_tasks"}', values: 0+60x20}
+    alert_rule_test:
+      - alertname: PenstockQueueLate
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, queue: due_tasks}
+            exp_annotations: {summary: "The queue due_tasks is more than 10 minutes behind.", runbook: "docs/operations/runbooks.md#queues"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_queue_delay_seconds{job="penstock-control-plane",instance="a",queue="due_tasks"}', values: 30x20}
+    alert_rule_test:
+      - {alertname: PenstockQueueLate, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_queue_failing_items{job="penstock-control-plane",instance="a",queue="sign_up"}', values: 1x20}
+    alert_rule_test:
+      - alertname: PenstockQueueFailing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, queue: sign_up}
+            exp_annotations: {summary: "Work in the queue sign_up keeps failing.", runbook: "docs/operations/runbooks.md#queues"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_queue_failing_items{job="penstock-control-plane",instance="a",queue="sign_up"}', values: 0x20}
+      - {series: 'penstock_queue_failing_items{job="penstock-control-plane",instance="a",queue="alert_deliveries"}', values: 5x20}
+    alert_rule_test:
+      - {alertname: PenstockQueueFailing, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_mail_attempts_total{job="penstock-control-plane",instance="a",outcome="failed"}', values: 0+1x20}
+      - {series: 'penstock_mail_attempts_total{job="penstock-control-plane",instance="a",outcome="sent"}', values: 5x20}
+    alert_rule_test:
+      - alertname: PenstockMailFailing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: penstock-control-plane}
+            exp_annotations: {summary: "The control plane cannot send mail, so nobody can sign up.", runbook: "docs/operations/runbooks.md#mail"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_mail_attempts_total{job="penstock-control-plane",instance="a",outcome="failed"}', values: 0+1x20}
+      - {series: 'penstock_mail_attempts_total{job="penstock-control-plane",instance="a",outcome="sent"}', values: 5+1x20}
+    alert_rule_test:
+      - {alertname: PenstockMailFailing, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_usage_lag_seconds{job="penstock-billing",instance="a"}', values: 0+60x20}
+      - {series: 'penstock_usage_reading{job="penstock-billing",instance="a"}', values: 1x20}
+    alert_rule_test:
+      - alertname: PenstockUsageNotRead
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-billing}
+            exp_annotations: {summary: "Billing does not keep up with the usage reports.", runbook: "docs/operations/runbooks.md#usage"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_usage_lag_seconds{job="penstock-billing",instance="a"}', values: 5x20}
+      - {series: 'penstock_usage_reading{job="penstock-billing",instance="a"}', values: 1x20}
+      - {series: 'penstock_usage_reading{job="penstock-billing",instance="b"}', values: 0x20}
+    alert_rule_test:
+      - {alertname: PenstockUsageNotRead, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_invoice_run_waiting_organizations{job="penstock-billing",instance="a"}', values: 3x130}
+    alert_rule_test:
+      - alertname: PenstockInvoicesLate
+        eval_time: 130m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-billing}
+            exp_annotations: {summary: "A month that is due has not been closed for 2 hours.", runbook: "docs/operations/runbooks.md#invoices"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_invoice_run_waiting_organizations{job="penstock-billing",instance="a"}', values: 900x30 0x99}
+    alert_rule_test:
+      - {alertname: PenstockInvoicesLate, eval_time: 130m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_reconciliation_failed_checks{job="penstock-billing",instance="a"}', values: 0x10 1x9}
+    alert_rule_test:
+      - alertname: PenstockReconciliationFailed
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-billing}
+            exp_annotations: {summary: "Usage, invoices, payments and the ledger do not agree.", runbook: "docs/operations/runbooks.md#invoices"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_reconciliation_failed_checks{job="penstock-billing",instance="a"}', values: 0x20}
+    alert_rule_test:
+      - {alertname: PenstockReconciliationFailed, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_catalog_edit_refused{job="penstock-billing",instance="a"}', values: 0x10 1x9}
+    alert_rule_test:
+      - alertname: PenstockCatalogRefused
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-billing, instance: a}
+            exp_annotations: {summary: "Billing at a refused an edit of the plan catalogue.", runbook: "docs/operations/runbooks.md#catalogue-refused"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_catalog_edit_refused{job="penstock-billing",instance="a"}', values: 0x10 1 1 0x7}
+    alert_rule_test:
+      - {alertname: PenstockCatalogRefused, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_certificate_expiry_timestamp_seconds{job="penstock-broker",instance="n1",listener="client"}', values: 1123200x20}
+    alert_rule_test:
+      - alertname: PenstockCertificateExpiresSoon
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-broker, instance: n1, listener: client}
+            exp_annotations: {summary: "The client certificate of n1 ends within 14 days.", runbook: "docs/operations/runbooks.md#certificates"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_certificate_expiry_timestamp_seconds{job="penstock-broker",instance="n1",listener="client"}', values: 1296000x20}
+    alert_rule_test:
+      - {alertname: PenstockCertificateExpiresSoon, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_certificate_expiry_timestamp_seconds{job="penstock-broker",instance="n1",listener="client"}', values: 86400x20}
+    alert_rule_test:
+      - alertname: PenstockCertificateExpires
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: critical, job: penstock-broker, instance: n1, listener: client}
+            exp_annotations: {summary: "The client certificate of n1 ends within 2 days.", runbook: "docs/operations/runbooks.md#certificates"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_certificate_expiry_timestamp_seconds{job="penstock-broker",instance="n1",listener="client"}', values: 259200x20}
+    alert_rule_test:
+      - {alertname: PenstockCertificateExpires, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_file_reload_failing{job="penstock-broker",instance="n1"}', values: 0x5 1x14}
+    alert_rule_test:
+      - alertname: PenstockReloadFailing
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-broker, instance: n1}
+            exp_annotations: {summary: "n1 cannot use a changed certificate or operator file.", runbook: "docs/operations/runbooks.md#certificates"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_file_reload_failing{job="penstock-broker",instance="n1"}', values: 0x18 1 1}
+    alert_rule_test:
+      - {alertname: PenstockReloadFailing, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_backup_last_attempt_failed{job="penstock-account-service",instance="a"}', values: 0x10 1x9}
+    alert_rule_test:
+      - alertname: PenstockBackupFailed
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-account-service}
+            exp_annotations: {summary: "The last backup failed.", runbook: "docs/operations/runbooks.md#backups"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_backup_last_attempt_failed{job="penstock-account-service",instance="a"}', values: 1x10 0x9}
+    alert_rule_test:
+      - {alertname: PenstockBackupFailed, eval_time: 20m, exp_alerts: []}
+
+  - interval: 5m
+    input_series:
+      - {series: 'penstock_backup_last_success_timestamp_seconds{job="penstock-account-service",instance="a"}', values: 0x336}
+    alert_rule_test:
+      - alertname: PenstockBackupTooOld
+        eval_time: 28h
+        exp_alerts:
+          - exp_labels: {severity: critical, job: penstock-account-service}
+            exp_annotations: {summary: "No backup has succeeded for 26 hours.", runbook: "docs/operations/runbooks.md#backups"}
+  - interval: 5m
+    input_series:
+      - {series: 'penstock_backup_last_success_timestamp_seconds{job="penstock-account-service",instance="a"}', values: 0x288 86400x47}
+    alert_rule_test:
+      - {alertname: PenstockBackupTooOld, eval_time: 28h, exp_alerts: []}
+
+  - interval: 5m
+    input_series:
+      - {series: 'penstock_restore_in_progress{job="penstock-account-service",instance="a"}', values: 1x84}
+    alert_rule_test:
+      - alertname: PenstockRestoreUnfinished
+        eval_time: 7h
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-account-service}
+            exp_annotations: {summary: "A restore began 6 hours ago and has not ended.", runbook: "docs/operations/runbooks.md#backups"}
+  - interval: 5m
+    input_series:
+      - {series: 'penstock_restore_in_progress{job="penstock-account-service",instance="a"}', values: 1x60 0x23}
+    alert_rule_test:
+      - {alertname: PenstockRestoreUnfinished, eval_time: 7h, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_server_info{job="penstock-broker",instance="n1",version="1.0.0"}', values: 1x130}
+      - {series: 'penstock_server_info{job="penstock-broker",instance="n2",version="1.1.0"}', values: 1x130}
+    alert_rule_test:
+      - alertname: PenstockNodeVersionsDiffer
+        eval_time: 130m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-broker}
+            exp_annotations: {summary: "Nodes have run different releases for 2 hours.", runbook: "docs/operations/runbooks.md#upgrade-stuck"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_server_info{job="penstock-broker",instance="n1",version="1.0.0"}', values: 1x30 stale}
+      - {series: 'penstock_server_info{job="penstock-broker",instance="n2",version="1.1.0"}', values: 1x130}
+    alert_rule_test:
+      - {alertname: PenstockNodeVersionsDiffer, eval_time: 130m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_service_version{job="penstock-control-plane",instance="a",version="1.0.0"}', values: 1x130}
+      - {series: 'penstock_service_version{job="penstock-billing",instance="a",version="1.1.0"}', values: 1x130}
+    alert_rule_test:
+      - alertname: PenstockServiceVersionsDiffer
+        eval_time: 130m
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations: {summary: "The services have run different releases for 2 hours.", runbook: "docs/operations/runbooks.md#upgrade-stuck"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_service_version{job="penstock-control-plane",instance="a",version="1.1.0"}', values: 1x130}
+      - {series: 'penstock_service_version{job="penstock-billing",instance="a",version="1.1.0"}', values: 1x130}
+    alert_rule_test:
+      - {alertname: PenstockServiceVersionsDiffer, eval_time: 130m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_server_lame_duck{job="penstock-broker",instance="n1"}', values: 1x20}
+    alert_rule_test:
+      - alertname: PenstockLameDuckStuck
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-broker, instance: n1}
+            exp_annotations: {summary: "Node n1 has been in lame duck mode for 15 minutes.", runbook: "docs/operations/runbooks.md#upgrade-stuck"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_server_lame_duck{job="penstock-broker",instance="n1"}', values: 0x17 1x2}
+    alert_rule_test:
+      - {alertname: PenstockLameDuckStuck, eval_time: 20m, exp_alerts: []}
+
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_node_version{job="penstock-broker",instance="n1"}', values: 4x130}
+      - {series: 'penstock_cluster_version{job="penstock-broker",instance="n1"}', values: 3x130}
+    alert_rule_test:
+      - alertname: PenstockClusterVersionBehind
+        eval_time: 130m
+        exp_alerts:
+          - exp_labels: {severity: warning, job: penstock-broker}
+            exp_annotations: {summary: "The cluster has not switched to its nodes' newer format for 2 hours.", runbook: "docs/operations/runbooks.md#upgrade-stuck"}
+  - interval: 1m
+    input_series:
+      - {series: 'penstock_node_version{job="penstock-broker",instance="n1"}', values: 4x130}
+      - {series: 'penstock_cluster_version{job="penstock-broker",instance="n1"}', values: 3x30 4x99}
+    alert_rule_test:
+      - {alertname: PenstockClusterVersionBehind, eval_time: 130m, exp_alerts: []}

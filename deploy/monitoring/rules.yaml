@@ -1,0 +1,307 @@
+# Penstock's alerts. They expect the job names of prometheus.yaml; rules.test.yaml has two cases for each.
+groups:
+  - name: penstock-nodes
+    rules:
+      - alert: PenstockNodeDown
+        expr: up{job="penstock-broker"} == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "Node {{ $labels.instance }} does not answer."
+          runbook: docs/operations/runbooks.md#node-down
+      - alert: PenstockNodeMissing
+        expr: penstock_cluster_nodes < max_over_time(penstock_cluster_nodes[1h])
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Node {{ $labels.instance }} has lost its routes to another node."
+          runbook: docs/operations/runbooks.md#node-down
+      - alert: PenstockNodeUnhealthy
+        expr: penstock_server_healthy == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "/healthz of node {{ $labels.instance }} fails."
+          runbook: docs/operations/runbooks.md#node-unhealthy
+      - alert: PenstockDiskFilling
+        expr: predict_linear(penstock_disk_free_bytes[1h], 6 * 3600) < penstock_disk_reserve_bytes
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of node {{ $labels.instance }} reaches its reserve within 6 hours."
+          runbook: docs/operations/runbooks.md#disk-filling
+      - alert: PenstockWritesFailing
+        expr: increase(penstock_storage_write_failures_total[5m]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of node {{ $labels.instance }} refuses writes."
+          runbook: docs/operations/runbooks.md#disk-filling
+      - alert: PenstockPublishersWait
+        expr: penstock_journal_publishers_wait == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Publishers on node {{ $labels.instance }} wait for checkpoints."
+          runbook: docs/operations/runbooks.md#slow-publishes
+      - alert: PenstockSlowPublishes
+        expr: histogram_quantile(0.99, rate(penstock_jetstream_publish_seconds_bucket[5m])) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "More than 1% of publishes on node {{ $labels.instance }} take over 100 ms."
+          runbook: docs/operations/runbooks.md#slow-publishes
+      - alert: PenstockMessagesLost
+        expr: increase(penstock_repair_lost_messages_total[1h]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "Node {{ $labels.instance }} found messages that no replica can read."
+          runbook: docs/operations/runbooks.md#damage
+      - alert: PenstockRepairStuck
+        expr: increase(penstock_repair_unmendable_total[1h]) > 0 or increase(penstock_repair_undecided_total[1h]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "Node {{ $labels.instance }} cannot repair a stream."
+          runbook: docs/operations/runbooks.md#damage
+      - alert: PenstockDamageFound
+        expr: >-
+          increase(penstock_storage_damaged_total[1h]) > 0
+          or increase(penstock_repair_diverged_total[1h]) > 0
+          or penstock_storage_set_aside > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.instance }} found damaged data."
+          runbook: docs/operations/runbooks.md#damage
+      - alert: PenstockMemoryRefused
+        expr: increase(penstock_memory_refusals_total[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.instance }} refuses memory of the budget {{ $labels.budget }}."
+          runbook: docs/operations/runbooks.md#memory
+      - alert: PenstockDirectMemoryUsedUp
+        expr: increase(penstock_direct_allocation_failures_total[5m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.instance }} ran out of direct memory."
+          runbook: docs/operations/runbooks.md#memory
+      - alert: PenstockSlowRoutes
+        expr: increase(penstock_slow_routes_total[10m]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.instance }} closed a route that was not read."
+          runbook: docs/operations/runbooks.md#slow-routes
+      - alert: PenstockRegionUnreachable
+        expr: penstock_gateway_connected == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "Node {{ $labels.instance }} cannot reach region {{ $labels.region }}."
+          runbook: docs/operations/runbooks.md#region-unreachable
+      - alert: PenstockUsageNotReported
+        expr: penstock_metering_report_age_seconds > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.instance }} does not report its usage."
+          runbook: docs/operations/runbooks.md#usage
+  - name: penstock-services
+    rules:
+      - alert: PenstockServiceDown
+        expr: max by (job) (up{job=~"penstock-(control-plane|account-service|billing)"}) == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "No process of {{ $labels.job }} answers."
+          runbook: docs/operations/runbooks.md#service-down
+      - alert: PenstockReplicaDown
+        expr: up{job=~"penstock-(control-plane|account-service|billing)"} == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} at {{ $labels.instance }} does not answer."
+          runbook: docs/operations/runbooks.md#service-down
+      - alert: PenstockNotScraped
+        expr: >-
+          absent(up{job="penstock-broker"})
+          or absent(up{job="penstock-control-plane"})
+          or absent(up{job="penstock-account-service"})
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus has no target for {{ $labels.job }}."
+          runbook: docs/operations/runbooks.md#not-scraped
+      - alert: PenstockServiceNotReady
+        expr: penstock_service_ready == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }} at {{ $labels.instance }} is not ready."
+          runbook: docs/operations/runbooks.md#service-not-ready
+      - alert: PenstockMetricsUnreadable
+        expr: penstock_metrics_source_up == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.job }} at {{ $labels.instance }} cannot read its {{ $labels.source }} gauges."
+          runbook: docs/operations/runbooks.md#service-not-ready
+      - alert: PenstockRequestsFailing
+        expr: >-
+          sum by (job) (rate(http_server_requests_seconds_count{job=~"penstock-(control-plane|account-service|billing)",status=~"5.."}[5m]))
+          > 0.05 * sum by (job) (rate(http_server_requests_seconds_count{job=~"penstock-(control-plane|account-service|billing)"}[5m]))
+        for: 10m
+        labels: {severity: critical}
+        annotations:
+          summary: "More than 5% of the requests to {{ $labels.job }} fail."
+          runbook: docs/operations/runbooks.md#requests-failing
+      - alert: PenstockDatabasePoolExhausted
+        expr: agroal_awaiting_count{job=~"penstock-(control-plane|account-service|billing)"} > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Requests of {{ $labels.job }} at {{ $labels.instance }} wait for database connections."
+          runbook: docs/operations/runbooks.md#database-pool
+      - alert: PenstockAccountsNotSynced
+        expr: max by (queue) (penstock_queue_delay_seconds{queue="account_sync"}) > 300
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A change of an account has not reached the nodes for 5 minutes."
+          runbook: docs/operations/runbooks.md#claims-not-pushed
+      - alert: PenstockClaimsNotPushed
+        expr: max by (sync) (penstock_accounts{sync="failed"}) > 0
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "account-service cannot push the claims of some accounts."
+          runbook: docs/operations/runbooks.md#claims-not-pushed
+      - alert: PenstockBrokerUnreachable
+        expr: penstock_broker_connected == 0
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: "account-service at {{ $labels.instance }} reaches no node of region {{ $labels.region }}."
+          runbook: docs/operations/runbooks.md#claims-not-pushed
+      - alert: PenstockQueueLate
+        expr: max by (queue) (penstock_queue_delay_seconds{queue!="account_sync"}) > 600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The queue {{ $labels.queue }} is more than 10 minutes behind."
+          runbook: docs/operations/runbooks.md#queues
+      - alert: PenstockQueueFailing
+        expr: max by (queue) (penstock_queue_failing_items{queue!~"account_sync|alert_deliveries|samples"}) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Work in the queue {{ $labels.queue }} keeps failing."
+          runbook: docs/operations/runbooks.md#queues
+      - alert: PenstockMailFailing
+        expr: >-
+          sum by (job) (increase(penstock_mail_attempts_total{outcome="failed"}[30m])) > 3
+          unless sum by (job) (increase(penstock_mail_attempts_total{outcome="sent"}[30m])) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "The control plane cannot send mail, so nobody can sign up."
+          runbook: docs/operations/runbooks.md#mail
+      - alert: PenstockUsageNotRead
+        expr: max by (job) (penstock_usage_lag_seconds) > 120 or max by (job) (penstock_usage_reading) == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Billing does not keep up with the usage reports."
+          runbook: docs/operations/runbooks.md#usage
+      - alert: PenstockInvoicesLate
+        expr: max by (job) (penstock_invoice_run_waiting_organizations) > 0
+        for: 2h
+        labels: {severity: warning}
+        annotations:
+          summary: "A month that is due has not been closed for 2 hours."
+          runbook: docs/operations/runbooks.md#invoices
+      - alert: PenstockReconciliationFailed
+        expr: max by (job) (penstock_reconciliation_failed_checks) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Usage, invoices, payments and the ledger do not agree."
+          runbook: docs/operations/runbooks.md#invoices
+      - alert: PenstockCatalogRefused
+        expr: penstock_catalog_edit_refused == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Billing at {{ $labels.instance }} refused an edit of the plan catalogue."
+          runbook: docs/operations/runbooks.md#catalogue-refused
+  - name: penstock-certificates
+    rules:
+      - alert: PenstockCertificateExpiresSoon
+        expr: penstock_certificate_expiry_timestamp_seconds - time() < 14 * 86400
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The {{ $labels.listener }} certificate of {{ $labels.instance }} ends within 14 days."
+          runbook: docs/operations/runbooks.md#certificates
+      - alert: PenstockCertificateExpires
+        expr: penstock_certificate_expiry_timestamp_seconds - time() < 2 * 86400
+        for: 5m
+        labels: {severity: critical}
+        annotations:
+          summary: "The {{ $labels.listener }} certificate of {{ $labels.instance }} ends within 2 days."
+          runbook: docs/operations/runbooks.md#certificates
+      - alert: PenstockReloadFailing
+        expr: penstock_file_reload_failing == 1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} cannot use a changed certificate or operator file."
+          runbook: docs/operations/runbooks.md#certificates
+  - name: penstock-backups
+    rules:
+      - alert: PenstockBackupFailed
+        expr: max by (job) (penstock_backup_last_attempt_failed) == 1
+        labels: {severity: warning}
+        annotations:
+          summary: "The last backup failed."
+          runbook: docs/operations/runbooks.md#backups
+      - alert: PenstockBackupTooOld
+        expr: time() - max by (job) (penstock_backup_last_success_timestamp_seconds) > 26 * 3600
+        for: 1h
+        labels: {severity: critical}
+        annotations:
+          summary: "No backup has succeeded for 26 hours."
+          runbook: docs/operations/runbooks.md#backups
+      - alert: PenstockRestoreUnfinished
+        expr: max by (job) (penstock_restore_in_progress) == 1
+        for: 6h
+        labels: {severity: warning}
+        annotations:
+          summary: "A restore began 6 hours ago and has not ended."
+          runbook: docs/operations/runbooks.md#backups
+  - name: penstock-upgrades
+    rules:
+      - alert: PenstockNodeVersionsDiffer
+        expr: count by (job) (count by (job, version) (penstock_server_info)) > 1
+        for: 2h
+        labels: {severity: warning}
+        annotations:
+          summary: "Nodes have run different releases for 2 hours."
+          runbook: docs/operations/runbooks.md#upgrade-stuck
+      - alert: PenstockServiceVersionsDiffer
+        expr: count(count by (version) (penstock_service_version)) > 1
+        for: 2h
+        labels: {severity: warning}
+        annotations:
+          summary: "The services have run different releases for 2 hours."
+          runbook: docs/operations/runbooks.md#upgrade-stuck
+      - alert: PenstockLameDuckStuck
+        expr: penstock_server_lame_duck == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Node {{ $labels.instance }} has been in lame duck mode for 15 minutes."
+          runbook: docs/operations/runbooks.md#upgrade-stuck
+      - alert: PenstockClusterVersionBehind
+        expr: max by (job) (penstock_node_version - penstock_cluster_version) > 0
+        for: 2h
+        labels: {severity: warning}
+        annotations:
+          summary: "The cluster has not switched to its nodes' newer format for 2 hours."
+          runbook: docs/operations/runbooks.md#upgrade-stuck
