@@ -1,0 +1,40 @@
+# shellcheck shell=bash
+# Sourced by package.sh: one bill of materials for all packages.
+
+CYCLONEDX_PLUGIN=org.cyclonedx:cyclonedx-maven-plugin:2.9.3
+SHIPPED_MODULES=data-plane/server,data-plane/move-in,account-service/service,control-plane,billing,deploy/admin,local-stack
+
+# Prints "package URL, tab, licence" for what neither Maven nor npm lists. The licence may be empty.
+other_components() {
+  local package meta file
+  printf 'pkg:generic/openjdk@%s\tGPL-2.0-only WITH Classpath-exception-2.0\n' "$(sed -n 's/^JAVA_VERSION="\(.*\)"/\1/p' "$JAVA_HOME/release")"
+  printf 'pkg:maven/org.keycloak/keycloak-quarkus-dist@%s?type=zip\tApache-2.0\n' "$(pom_value keycloak.version)"
+  printf 'pkg:generic/postgresql@%s\tPostgreSQL\n' "$(pom_value embedded-postgres-binaries.version | cut -d. -f1,2)"
+  printf 'pkg:generic/postgresql-client@%s\tPostgreSQL\n' "$POSTGRES_CLIENT_VERSION"
+  # The modules that were linked into the provider.
+  "$GO" version -m "$1" | awk 'NR == 1 { print "pkg:golang/stdlib@" substr($NF, 3) "\tBSD-3-Clause" } $1 == "dep" { print "pkg:golang/" $2 "@" $3 "\t" }'
+  for package in $({ [ "$BASE" != scratch ] || system_packages; postgres_client_files | debian_packages_of; } | sort -u); do
+    dpkg-query --show --showformat "pkg:deb/$(sed -n 's/^ID=//p' /etc/os-release)/\${Package}@\${Version}\t\n" "$package"
+  done
+  meta=$POSTGRES_BIN/../conda-meta
+  [ -d "$meta" ] || return 0
+  postgres_client_files | while IFS= read -r file; do grep -lF "/${file##*/}\"" "$meta"/*.json || true; done |
+    sort -u | sed 's|.*/\(.*\)-\([^-]*\)-[^-]*\.json$|pkg:conda/\1@\2?channel=conda-forge\t|'
+}
+
+package_bom() {
+  local work=$STAGE/bom provider
+  stage_programs
+  need_go
+  need_node
+  rm -rf "$work"
+  mkdir -p "$work"
+  # With -am, the plugin takes our own modules from the build and not from the local repository.
+  step "Listing the Java libraries" mvn_run -Dquick -pl "$SHIPPED_MODULES" -am "$CYCLONEDX_PLUGIN:makeAggregateBom" \
+    -DexcludeArtifactId=penstock-testkit -DincludeProvidedScope=false -DoutputReactorProjects=false -Dcyclonedx.skipAttach=true \
+    -DoutputFormat=json -DoutputDirectory="$work" -DoutputName=java
+  (cd "$ROOT/web-console" && npm sbom --sbom-format cyclonedx --omit dev --package-lock-only) >"$work/console.json"
+  provider=$(build_provider_for "linux_$ARCH")
+  other_components "$provider" >"$work/others.tsv"
+  packager bom --release "$VERSION" --components "$work/others.tsv" --into "$RELEASE/penstock-$VERSION.cdx.json" "$work"/{java,console}.json
+}

@@ -1,0 +1,147 @@
+package io.penstock.packager;
+
+import com.google.cloud.tools.jib.api.Containerizer;
+import com.google.cloud.tools.jib.api.ImageReference;
+import com.google.cloud.tools.jib.api.InvalidImageReferenceException;
+import com.google.cloud.tools.jib.api.Jib;
+import com.google.cloud.tools.jib.api.JibContainer;
+import com.google.cloud.tools.jib.api.JibContainerBuilder;
+import com.google.cloud.tools.jib.api.RegistryImage;
+import com.google.cloud.tools.jib.api.TarImage;
+import com.google.cloud.tools.jib.api.buildplan.AbsoluteUnixPath;
+import com.google.cloud.tools.jib.api.buildplan.FileEntriesLayer;
+import com.google.cloud.tools.jib.api.buildplan.FilePermissions;
+import com.google.cloud.tools.jib.api.buildplan.ImageFormat;
+import com.google.cloud.tools.jib.api.buildplan.Platform;
+import com.google.cloud.tools.jib.frontend.CredentialRetrieverFactory;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Writes the images as OCI archives, without a container engine. The same files give the same digests. */
+@Command(name = "images")
+final class ImagesCommand implements Callable<Integer> {
+    private static final String USER = "10001:10001";
+    private static final AbsoluteUnixPath ROOT = AbsoluteUnixPath.get("/");
+    private static final AbsoluteUnixPath PREFIX = ROOT.resolve("opt/penstock");
+    private static final Instant TIME = FileEntriesLayer.DEFAULT_MODIFICATION_TIME;
+
+    @Option(names = "--base", defaultValue = "scratch")
+    private String base;
+
+    @Option(names = "--system", description = "Files to put at the root, for a base that has no C library and shell.")
+    private Path system;
+
+    @Option(names = "--tree", required = true)
+    private Path tree;
+
+    @Option(names = "--architecture", required = true)
+    private String architecture;
+
+    @Option(names = "--release", required = true)
+    private String release;
+
+    @Option(names = "--cache", required = true)
+    private Path cache;
+
+    @Option(names = "--into", required = true)
+    private Path into;
+
+    @Override
+    public Integer call() throws Exception {
+        Files.createDirectories(into);
+        for (Image image : Image.ALL) {
+            String name = "penstock/" + image.name() + ":" + release;
+            TarImage archive = TarImage.at(into.resolve(image.name() + "-" + release + ".tar"))
+                    .named(name);
+            JibContainer built = describe(image)
+                    .containerize(Containerizer.to(archive)
+                            .setApplicationLayersCache(cache)
+                            .setBaseImageLayersCache(cache)
+                            .setToolName("penstock"));
+            System.err.println(name + " " + built.getDigest());
+        }
+        return 0;
+    }
+
+    private JibContainerBuilder describe(Image image) throws IOException, InvalidImageReferenceException {
+        JibContainerBuilder builder = from().setFormat(ImageFormat.OCI)
+                .setPlatforms(Set.of(new Platform(architecture, "linux")))
+                .setFileEntriesLayers(layers(image))
+                .setUser(USER)
+                .setWorkingDirectory(ROOT.resolve("tmp"))
+                .setEntrypoint(PREFIX.resolve("bin/" + image.program()).toString())
+                .addEnvironmentVariable("PATH", PREFIX + "/bin:" + PREFIX + "/lib/runtime/bin:/usr/bin:/bin")
+                .addEnvironmentVariable("LANG", "C.UTF-8")
+                .addLabel("org.opencontainers.image.title", "Penstock " + image.name())
+                .addLabel("org.opencontainers.image.version", release)
+                .addLabel("org.opencontainers.image.licenses", "Apache-2.0");
+        image.environment().forEach(builder::addEnvironmentVariable);
+        return builder;
+    }
+
+    /** A registry is asked with the login of Docker's or Podman's configuration file, if there is one. */
+    private JibContainerBuilder from() throws InvalidImageReferenceException {
+        if (base.equals("scratch") || base.contains("://")) {
+            return Jib.from(base);
+        }
+        ImageReference reference = ImageReference.parse(base);
+        return Jib.from(RegistryImage.named(reference)
+                .addCredentialRetriever(
+                        CredentialRetrieverFactory.forImage(reference, _ -> {}).dockerConfig()));
+    }
+
+    private List<FileEntriesLayer> layers(Image image) throws IOException {
+        List<FileEntriesLayer> layers = new ArrayList<>();
+        Set<Path> taken = new HashSet<>();
+        if (system != null) {
+            layers.add(layer(system, ROOT, taken, "").build());
+        }
+        layers.add(layer(tree, PREFIX, taken, "lib/runtime").build());
+        for (String path : image.layers()) {
+            layers.add(layer(tree, PREFIX, taken, path).build());
+        }
+        // A tmpfs or a new volume takes the owner and the mode of the folder that it is mounted on.
+        Path empty = Files.createDirectories(cache.resolve("empty"));
+        layers.add(layer(
+                        tree,
+                        PREFIX,
+                        taken,
+                        "bin/" + image.program(),
+                        "LICENSE",
+                        "VERSION",
+                        "share/plans.yaml",
+                        "share/keycloak",
+                        "share/sql")
+                .addEntry(empty, ROOT.resolve("data"), FilePermissions.fromOctalString("770"), TIME, USER)
+                .addEntry(empty, ROOT.resolve("tmp"), FilePermissions.fromOctalString("777"), TIME, USER)
+                .build());
+        return layers;
+    }
+
+    /** Files only: the times of folders change with each staging, and would keep Jib from finding a layer in its cache. */
+    private static FileEntriesLayer.Builder layer(Path from, AbsoluteUnixPath to, Set<Path> taken, String... paths)
+            throws IOException {
+        FileEntriesLayer.Builder layer = FileEntriesLayer.builder().setName(paths[0].isEmpty() ? "system" : paths[0]);
+        for (String path : paths) {
+            try (Stream<Path> files = Files.walk(from.resolve(path))) {
+                for (Path file : files.filter(Files::isRegularFile).sorted().toList()) {
+                    if (taken.add(file)) {
+                        String mode = Files.isExecutable(file) ? "755" : "644";
+                        layer.addEntry(file, to.resolve(from.relativize(file)), FilePermissions.fromOctalString(mode));
+                    }
+                }
+            }
+        }
+        return layer;
+    }
+}
