@@ -30,6 +30,18 @@
       <artifactId>penstock-statement</artifactId>
       <version>${project.version}</version>
     </dependency>
+    <!-- Only for its TLS classes, which need nothing of Quarkus. -->
+    <dependency>
+      <groupId>io.penstock</groupId>
+      <artifactId>penstock-support</artifactId>
+      <version>${project.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <dependency>
       <groupId>io.nats</groupId>
       <artifactId>jnats</artifactId>
