@@ -152,5 +152,6 @@ final class S2Decoder extends ChannelInboundHandlerAdapter implements InputHandl
         }
         own.fireChannelRead(block.retain());
         link.lane.spend(Lane.WORK_BETWEEN_CHECKS);
+        link.input().pauseWhileStalled();
     }
 }

@@ -1,6 +1,7 @@
 package io.penstock.broker.transport;
 
 import io.netty.util.concurrent.ScheduledFuture;
+import io.penstock.broker.internal.ReadPause;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -45,6 +46,9 @@ public final class Backpressure {
     private ScheduledFuture<?> stallTimer;
 
     private ScheduledFuture<?> waitTimer;
+
+    /** The pause of parsing that ends with the stall; null when there is none. */
+    private ReadPause stalledInput;
 
     Backpressure(SocketConnection connection, ReadHolds holds, Backlog backlog) {
         this.backlog = backlog;
@@ -147,6 +151,12 @@ public final class Backpressure {
         }
     }
 
+    void pauseWhileStalled() {
+        if (stallTimer != null && stalledInput == null) {
+            stalledInput = connection.input().pause();
+        }
+    }
+
     private void waitStep(Backlog receiver, Stall stall, long stepNanos) {
         stallTimer = connection.lane.loop.schedule(
                 () -> {
@@ -155,6 +165,10 @@ public final class Backpressure {
                     } else {
                         stallTimer = null;
                         holds.remove(ReadHolds.STALLED);
+                        if (stalledInput != null) {
+                            stalledInput.resume();
+                            stalledInput = null;
+                        }
                     }
                 },
                 stepNanos,

@@ -204,6 +204,14 @@ public abstract class InputHandler extends ChannelInboundHandlerAdapter {
         };
     }
 
+    /**
+     * Stops parsing until a stall of this connection ends. A stall alone only stops reading, and one read of compressed
+     * input can hold more than a receiver may have waiting.
+     */
+    public final void pauseWhileStalled() {
+        connection.backpressure.pauseWhileStalled();
+    }
+
     /** Whether it was paused at any time since the last call. */
     final boolean takePaused() {
         boolean paused = pausedLately;

@@ -9,13 +9,18 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.util.internal.ThreadExecutorMap;
 import io.penstock.broker.route.CompressionMode;
 import io.penstock.broker.route.FrameEncoder;
 import io.penstock.broker.route.RouteSnapshot;
+import java.io.ByteArrayOutputStream;
 import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
@@ -123,6 +128,37 @@ class LeafFuzzTest {
             peer.send(new byte[] {0, 0, 0, 0x10});
 
             assertThat(peer.untilClosed()).doesNotContain("Timeout");
+        }
+    }
+
+    @Test
+    void compressedInputWaitsForASubscriberThatIsBehind() throws Exception {
+        int count = 1200;
+        String payload = "0".repeat(64_000);
+        byte[] message = framed(bytes("LMSG x 64000\r\n" + payload + "\r\n"));
+        ByteArrayOutputStream flood = new ByteArrayOutputStream();
+        flood.writeBytes(bytes(COMPRESS));
+        flood.writeBytes(framed(bytes(TestingHub.connect("a", "e", "E"))));
+        for (int i = 0; i < count; i++) {
+            flood.writeBytes(message);
+        }
+        try (TestingHub hub = new TestingHub(1, UnaryOperator.identity())) {
+            // This subscriber never reads. After 950 messages it has over three quarters of max_pending waiting.
+            var _ = hub.client(0, "a", "x");
+            AtomicInteger seen = new AtomicInteger();
+            CompletableFuture<Integer> later = new CompletableFuture<>();
+            var _ = hub.account(0, "A").subscribe("x", null, _ -> {
+                if (seen.incrementAndGet() == 950) {
+                    var _ = ThreadExecutorMap.currentExecutor()
+                            .schedule(() -> later.complete(seen.get()), 100, TimeUnit.MILLISECONDS);
+                }
+                return 1;
+            });
+
+            hub.dial(0).send(flood.toByteArray());
+
+            // Each message is followed by a stall of 10 ms, on the timers of the same loop.
+            assertThat(later.get(1, TimeUnit.MINUTES)).isLessThanOrEqualTo(950 + 11);
         }
     }
 
