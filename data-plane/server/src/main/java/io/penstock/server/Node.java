@@ -5,8 +5,6 @@ import io.penstock.broker.ServerIdentity;
 import io.penstock.broker.auth.AccessControl;
 import io.penstock.broker.auth.AuthConfigException;
 import io.penstock.broker.node.Brokers;
-import io.penstock.broker.options.BrokerOptions;
-import io.penstock.broker.options.TraceOptions;
 import io.penstock.broker.system.AccountReports;
 import io.penstock.broker.system.SystemRequestException;
 import io.penstock.claims.NKeySigner;
@@ -16,10 +14,7 @@ import io.penstock.server.config.Flags;
 import io.penstock.server.config.ServerOptions;
 import io.penstock.server.config.syntax.ConfigException;
 import io.penstock.server.config.syntax.ConfigProblem;
-import io.penstock.server.log.Level;
-import io.penstock.server.log.LogSettings;
 import io.penstock.server.log.ServerLog;
-import io.penstock.server.memory.MemoryPlan;
 import io.penstock.server.metering.Metering;
 import io.penstock.server.metering.MeteringFigures;
 import io.penstock.server.monitor.Diagnostics;
@@ -103,14 +98,14 @@ final class Node implements Source {
         this.configured = clock.instant();
         this.serverKey = Identities.key(options);
         this.identity = Identities.create(options, serverKey);
-        this.broker = Brokers.create(identity, brokerOptions(options));
+        this.broker = Brokers.create(identity, PartOptions.broker(options));
     }
 
     /** Serves until a signal ends it. */
     static void run(Flags flags, Configuration configuration) throws ExitException {
         ServerLog log = ServerLog.get();
         try {
-            log.configure(settings(configuration.options().logging()));
+            log.configure(PartOptions.log(configuration.options().logging()));
         } catch (IOException e) {
             throw new ExitException(
                     1,
@@ -297,13 +292,13 @@ final class Node implements Source {
 
     private void apply(Reload changes, ServerOptions next) throws ConfigException {
         try {
-            log.configure(settings(next.logging()));
+            log.configure(PartOptions.log(next.logging()));
         } catch (IOException e) {
             throw new ConfigException(null, "the log file " + next.logging().file() + " cannot be written");
         }
         try {
             broker.renameCluster(next.clusterName());
-            broker.reload(brokerOptions(next));
+            broker.reload(PartOptions.broker(next));
             if (changes.auth()) {
                 access.reload(next.auth());
             }
@@ -342,7 +337,7 @@ final class Node implements Source {
             try {
                 startJetStream(next);
                 // Again, so that the other nodes hear where the peer link listens.
-                broker.reload(brokerOptions(next));
+                broker.reload(PartOptions.broker(next));
             } catch (FatalException | IllegalArgumentException e) {
                 stopJetStream();
                 putBack(true);
@@ -355,11 +350,11 @@ final class Node implements Source {
     private void putBack(boolean accounts) {
         try {
             broker.renameCluster(options.clusterName());
-            broker.reload(brokerOptions(options));
+            broker.reload(PartOptions.broker(options));
             if (accounts) {
                 access.reload(options.auth());
             }
-            log.configure(settings(options.logging()));
+            log.configure(PartOptions.log(options.logging()));
         } catch (IOException | IllegalArgumentException | AuthConfigException e) {
             log.error("after a refused reload the old configuration could not be put back: " + e.getMessage());
         }
@@ -486,35 +481,6 @@ final class Node implements Source {
             portsFile.delete();
             portsFile = null;
         }
-    }
-
-    private static BrokerOptions brokerOptions(ServerOptions options) {
-        ServerOptions.Logging logging = options.logging();
-        MemoryPlan memory = MemoryPlan.ofThisProcess();
-        return options.broker().toBuilder()
-                .eventLoops(memory.loops(Runtime.getRuntime().availableProcessors()))
-                .maxPendingMemory(memory.pendingOutput())
-                .maxSubscriptionMemory(memory.subscriptions())
-                .maxInputMemory(memory.input())
-                .trace(new TraceOptions(
-                        logging.trace(),
-                        logging.traceSystem(),
-                        logging.traceHeaders(),
-                        logging.maxTracedBytes(),
-                        line -> ServerLog.get().write(Level.TRACE, line)))
-                .build();
-    }
-
-    private static LogSettings settings(ServerOptions.Logging logging) {
-        return new LogSettings(
-                logging.file(),
-                logging.sizeLimit(),
-                logging.maxFiles(),
-                logging.debug(),
-                logging.trace(),
-                logging.timestamps(),
-                logging.utc(),
-                logging.syslog());
     }
 
     @Override
