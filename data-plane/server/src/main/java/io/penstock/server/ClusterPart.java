@@ -231,6 +231,7 @@ final class ClusterPart implements ClusterJoin {
 
     void reload(JetStreamSettings next) {
         maxHaAssets = next.limits().maxHaAssets();
+        trust.readFiles();
         trust.closeUnpinned();
     }
 

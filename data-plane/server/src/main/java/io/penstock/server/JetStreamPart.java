@@ -30,6 +30,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /** Starts, reloads and stops the JetStream of this node. */
@@ -134,6 +135,12 @@ final class JetStreamPart {
     }
 
     /** Puts other limits into force. Streams and consumers that exist keep their configuration. */
+    OptionalInt clusterVersion() {
+        return cluster == null
+                ? OptionalInt.empty()
+                : cluster.ask(reports -> OptionalInt.of(reports.clusterVersion()), OptionalInt.empty());
+    }
+
     void reload(JetStreamSettings next) {
         JetStreamOptions running = jetStream.options();
         running.limits()

@@ -1,9 +1,11 @@
 package io.penstock.server;
 
 import io.penstock.broker.Broker;
+import io.penstock.broker.options.ProxyProtocol;
 import io.penstock.server.config.ServerOptions;
 import io.penstock.server.log.ServerLog;
 import java.net.InetSocketAddress;
+import java.util.Locale;
 
 /** Says in the log where a node listens. */
 final class ListenerLog {
@@ -16,6 +18,12 @@ final class ListenerLog {
         if (options.broker().tls() != null) {
             log.info("TLS " + (options.broker().allowNonTls() ? "available" : "required") + " for client connections");
         }
+        ProxyProtocol proxy = options.broker().proxyProtocol();
+        proxy.listeners().stream()
+                .sorted()
+                .forEach(listener ->
+                        log.info("PROXY protocol enabled for " + listener.name().toLowerCase(Locale.ROOT)
+                                + " connections from " + proxy.trusted().networks()));
         InetSocketAddress cluster = broker.clusterAddress();
         if (cluster != null) {
             log.info("Cluster name is "

@@ -18,6 +18,7 @@ import io.penstock.server.log.ServerLog;
 import io.penstock.server.metering.Metering;
 import io.penstock.server.metering.MeteringFigures;
 import io.penstock.server.monitor.Diagnostics;
+import io.penstock.server.monitor.FileFigures;
 import io.penstock.server.monitor.JetStreamSource;
 import io.penstock.server.monitor.Pages;
 import io.penstock.server.monitor.Source;
@@ -27,6 +28,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -62,6 +64,7 @@ final class Node implements Source {
     private final ServerLog log = ServerLog.get();
     private final InstantSource clock = InstantSource.system();
     private final Flags flags;
+    private final FileWatch files;
     private final BlockingQueue<Runnable> commands = new LinkedBlockingQueue<>();
 
     /** Written by the main thread. */
@@ -94,6 +97,7 @@ final class Node implements Source {
 
     private Node(Flags flags, Configuration configuration) {
         this.flags = flags;
+        this.files = new FileWatch(flags);
         this.options = configuration.options();
         this.configured = clock.instant();
         this.serverKey = Identities.key(options);
@@ -144,8 +148,9 @@ final class Node implements Source {
         registerSignals();
         writePidFile();
         try {
+            files.inForce(FileWatch.Loaded.read(options));
             access = AccessControl.install(broker, options.auth(), serverKey, clock);
-        } catch (AuthConfigException e) {
+        } catch (AuthConfigException | ConfigException e) {
             throw new ExitException(1, Main.COMMAND + ": " + e.getMessage());
         }
         broker.leaves().loadAccountsWith(access::account);
@@ -228,11 +233,26 @@ final class Node implements Source {
     private void live() throws ExitException {
         while (state != State.STOPPING) {
             try {
-                commands.take().run();
+                Runnable command = commands.poll(files.nanosUntilCheck(options), TimeUnit.NANOSECONDS);
+                if (command != null) {
+                    command.run();
+                } else {
+                    options = files.check(options, this::renewCertificates, access::reload);
+                }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 throw new ExitException(1, Main.COMMAND + ": interrupted");
             }
+        }
+    }
+
+    private void renewCertificates() {
+        broker.reload(broker.options());
+        if (jetStream != null) {
+            jetStream.reload(options.jetStream());
+        }
+        if (monitoring != null) {
+            monitoring.reload(options.broker().tls());
         }
     }
 
@@ -285,7 +305,9 @@ final class Node implements Source {
             log.warn(warning.toString());
         }
         Reload changes = Reload.between(options, next.options(), identity.domain());
+        FileWatch.Loaded certificates = FileWatch.Loaded.read(next.options());
         apply(changes, next.options());
+        files.inForce(certificates);
         changes.changes().forEach(change -> log.info("Reloaded: " + change));
         log.info("Reloaded server configuration (" + options.configDigest() + ")");
     }
@@ -518,6 +540,17 @@ final class Node implements Source {
     public MeteringFigures metering() {
         Metering running = metering;
         return running == null ? null : running.figures();
+    }
+
+    @Override
+    public FileFigures files() {
+        return files.figures();
+    }
+
+    @Override
+    public OptionalInt clusterVersion() {
+        JetStreamPart part = jetStream;
+        return part == null ? OptionalInt.empty() : part.clusterVersion();
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.broker.route.NodeTls;
 import io.penstock.consensus.link.LinkTrust;
+import io.penstock.server.log.ServerLog;
 import java.net.InetSocketAddress;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,7 +15,7 @@ import java.util.function.Supplier;
 final class PeerTrust implements LinkTrust {
     private final Supplier<ClusterOptions> options;
 
-    /** The options whose files were read into {@link #tls}; the links' thread. */
+    /** The options whose files were read into {@link #tls}. Both are guarded by this. */
     private ClusterOptions read;
 
     private NodeTls tls;
@@ -40,13 +41,25 @@ final class PeerTrust implements LinkTrust {
         return cluster.asksForPassword() ? cluster.user() + ":" + cluster.password() : "";
     }
 
+    /** Reads the files now, when they are known to be good. At the next link they may be half written. */
+    synchronized void readFiles() {
+        ClusterOptions cluster = options.get();
+        try {
+            tls = NodeTls.of(cluster);
+        } catch (IllegalArgumentException e) {
+            if (tls == null) {
+                throw e;
+            }
+            ServerLog.get().error("peer links keep their old certificate: " + e.getMessage());
+        }
+        read = cluster;
+    }
+
     @Override
     @SuppressWarnings("ReferenceEquality") // equal options of a reload may name files that have changed
-    public SslHandler encrypt(Channel channel, InetSocketAddress called) {
-        ClusterOptions cluster = options.get();
-        if (cluster != read) {
-            tls = NodeTls.of(cluster);
-            read = cluster;
+    public synchronized SslHandler encrypt(Channel channel, InetSocketAddress called) {
+        if (options.get() != read) {
+            readFiles();
         }
         if (tls == null) {
             return null;

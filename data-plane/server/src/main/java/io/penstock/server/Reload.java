@@ -6,6 +6,7 @@ import io.penstock.broker.leaf.LeafListener;
 import io.penstock.broker.options.BrokerOptions;
 import io.penstock.broker.options.WebSocketOptions;
 import io.penstock.broker.region.GatewayOptions;
+import io.penstock.broker.resolver.TrustChain;
 import io.penstock.broker.route.ClusterOptions;
 import io.penstock.protocol.Durations;
 import io.penstock.server.config.JetStreamSettings;
@@ -172,8 +173,12 @@ record Reload(List<String> changes, boolean auth) {
             throw new ConfigException(null, REFUSED + "moving to or from an account resolver");
         }
         if (oldTrust != null) {
-            requireSame(
-                    "TrustedOperators", new TreeSet<>(oldTrust.operatorJwts()), new TreeSet<>(newTrust.operatorJwts()));
+            if (!TrustChain.sameOperators(oldTrust.operatorJwts(), newTrust.operatorJwts())) {
+                requireSame(
+                        "TrustedOperators",
+                        new TreeSet<>(oldTrust.operatorJwts()),
+                        new TreeSet<>(newTrust.operatorJwts()));
+            }
             requireSame("TrustedKeys", new TreeSet<>(oldTrust.trustedKeys()), new TreeSet<>(newTrust.trustedKeys()));
             if (!oldTrust.resolver().kind().reloadsTo(newTrust.resolver().kind())) {
                 requireSame(
@@ -273,6 +278,9 @@ record Reload(List<String> changes, boolean auth) {
         if (old.noFastProducerStall() != next.noFastProducerStall()) {
             changes.add("fast producers will " + (next.noFastProducerStall() ? "not " : "") + "be stalled");
         }
+        if (!old.proxyProtocol().equals(next.proxyProtocol())) {
+            changes.add("proxy_protocol");
+        }
         if (old.webSocket() != null && next.webSocket() != null) {
             changed(
                     "websocket trusted_proxies",
@@ -329,6 +337,10 @@ record Reload(List<String> changes, boolean auth) {
                 changes.add("accounts");
             }
             return false;
+        }
+        if (next.operator() != null
+                && !old.operator().operatorJwts().equals(next.operator().operatorJwts())) {
+            changes.add("operator");
         }
         if (!Objects.equals(old.authorization(), next.authorization())) {
             changes.add("authorization users");

@@ -43,6 +43,10 @@ final class TestingAuthority {
         this.root = issue((Issued) null, EC, "/CN=" + directory.getFileName(), "basicConstraints=critical,CA:TRUE");
     }
 
+    Path certificate() {
+        return root.certificate();
+    }
+
     /** The setting of a {@code tls} block that trusts this authority. */
     String trusted() {
         return "ca_file: \"" + root.certificate() + "\"";

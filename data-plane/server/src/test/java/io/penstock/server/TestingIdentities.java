@@ -57,6 +57,22 @@ final class TestingIdentities {
         return added.publicKey();
     }
 
+    /** A bearer token of the system account that is valid only from this network. */
+    String systemBearer(String network) {
+        UserLimits limits = new UserLimits(
+                UserLimits.UNLIMITED.permissions(),
+                List.of(network),
+                List.of(),
+                "",
+                -1,
+                -1,
+                -1,
+                true,
+                false,
+                List.of());
+        return sign(UserClaims.of(pair(KeyType.USER).publicKey(), "bearer", "", limits, List.of()), system);
+    }
+
     String signed(AccountClaims claims) {
         return sign(claims, operator);
     }
@@ -87,11 +103,15 @@ final class TestingIdentities {
 
     /** The part of a node's file that makes it a node of this operator. */
     String configuration(Path store) {
+        return configuration(store, List.of());
+    }
+
+    String configuration(Path store, List<String> signingKeys) {
         OperatorClaims claims = new OperatorClaims(
                 Registered.about(operator.publicKey(), "testing"),
                 2,
                 List.of(),
-                List.of(),
+                signingKeys,
                 "",
                 List.of(),
                 system.publicKey(),

@@ -37,4 +37,9 @@ public record AuthConfig(
         accounts = List.copyOf(accounts);
         mappings = List.copyOf(mappings);
     }
+
+    public AuthConfig withOperator(OperatorConfig next) {
+        return new AuthConfig(
+                authorization, accounts, mappings, noAuthUser, systemAccount, systemAccountDisabled, next);
+    }
 }

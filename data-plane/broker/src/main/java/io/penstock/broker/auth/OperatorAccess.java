@@ -45,6 +45,7 @@ final class OperatorAccess extends AccessControl {
     private final ReplaceableResolver resolver;
     private final AccountDirectory directory;
     private final OperatorAuthenticator authenticator;
+    private final LiveUsers live;
     private final SystemAccount system;
 
     private OperatorAccess(
@@ -69,7 +70,8 @@ final class OperatorAccess extends AccessControl {
                 workers.claims(),
                 broker.identity().cluster());
         VerifiedTokens tokens = new VerifiedTokens();
-        UserVerifier verifier = new UserVerifier(trust, () -> broker.regions().own());
+        UserVerifier verifier =
+                new UserVerifier(directory::trust, () -> broker.regions().own());
         OperatorCallout callout = new OperatorCallout(directory, verifier, workers.callouts(), clock);
         this.authenticator = new OperatorAuthenticator(
                 directory,
@@ -80,12 +82,12 @@ final class OperatorAccess extends AccessControl {
                 config.defaultSentinel(),
                 clock,
                 workers.authentication());
-        LiveUsers live = new LiveUsers(broker, directory, verifier, tokens, callout, clock, workers.claims());
+        this.live = new LiveUsers(broker, directory, verifier, tokens, callout, clock, workers.claims());
         boolean hasSystem = systemName != null;
         if (hasSystem) {
             broker.accounts().setSystem(systemName);
         }
-        checkPreload(config);
+        checkPreload(config, trust);
         if (hasSystem) {
             loadSystem(systemName);
         }
@@ -167,7 +169,7 @@ final class OperatorAccess extends AccessControl {
         return trust.systemAccount().isEmpty() ? null : trust.systemAccount();
     }
 
-    private void checkPreload(OperatorConfig from) throws AuthConfigException {
+    private void checkPreload(OperatorConfig from, TrustChain trust) throws AuthConfigException {
         for (Map.Entry<String, String> entry : from.preload().entrySet()) {
             try {
                 String subject = AccountDirectory.decode(entry.getValue()).subject();
@@ -175,7 +177,7 @@ final class OperatorAccess extends AccessControl {
                     throw new AuthConfigException(
                             "resolver_preload: the JWT under " + entry.getKey() + " is that of " + subject);
                 }
-                directory.validate(AccountDirectory.decode(entry.getValue()));
+                directory.validate(AccountDirectory.decode(entry.getValue()), trust);
             } catch (ClaimsException e) {
                 throw new AuthConfigException("resolver_preload: JWT of " + entry.getKey() + ": " + e.getMessage(), e);
             }
@@ -213,21 +215,22 @@ final class OperatorAccess extends AccessControl {
     public void reload(AuthConfig next) throws AuthConfigException {
         OperatorConfig operator = next.operator();
         if (operator == null
-                || !Set.copyOf(operator.operatorJwts()).equals(Set.copyOf(config.operatorJwts()))
+                || !TrustChain.sameOperators(operator.operatorJwts(), config.operatorJwts())
                 || !Set.copyOf(operator.trustedKeys()).equals(Set.copyOf(config.trustedKeys()))
                 || !config.resolver().kind().reloadsTo(operator.resolver().kind())) {
             throw new AuthConfigException(
                     "config reload not supported for TrustedOperators, TrustedKeys or AccountResolver; restart the server");
         }
         refuseMixture(next);
-        String nextSystem = systemName(next, directory.trust());
+        TrustChain trust = trustOf(operator);
+        String nextSystem = systemName(next, trust);
         if (!Objects.equals(nextSystem, systemName)) {
             throw new AuthConfigException(
                     "config reload not supported for SystemAccount: old=" + systemName + ", new=" + nextSystem);
         }
-        checkPreload(operator);
+        checkPreload(operator, trust);
         try {
-            workers.claims().submit(() -> reloadAccounts(operator)).get();
+            workers.claims().submit(() -> reloadAccounts(operator, trust)).get();
         } catch (ExecutionException e) {
             throw new AuthConfigException("resolver: " + e.getCause().getMessage(), e.getCause());
         } catch (InterruptedException e) {
@@ -239,10 +242,38 @@ final class OperatorAccess extends AccessControl {
         config = operator;
     }
 
-    private Void reloadAccounts(OperatorConfig next) throws ClaimsException, IOException {
+    private TrustChain trustOf(OperatorConfig next) throws AuthConfigException {
+        if (Set.copyOf(next.operatorJwts()).equals(Set.copyOf(config.operatorJwts()))) {
+            return directory.trust();
+        }
+        try {
+            return TrustChain.of(
+                    next.operatorJwts(), next.trustedKeys(), ServerIdentity.PROTOCOL_VERSION, clock.instant());
+        } catch (IllegalArgumentException e) {
+            throw new AuthConfigException(e.getMessage(), e);
+        }
+    }
+
+    /** Closes the users that a new operator JWT does not admit. Their accounts stay until a trusted JWT is pushed. */
+    private void recheckAccounts() throws ClaimsException {
+        for (LoadedAccount account : directory.all()) {
+            if (account.isProvisional()) {
+                var _ = directory.provisional(account.key());
+                continue;
+            }
+            if (!directory.trust().trusts(account.claims().issuer())) {
+                LOG.warn("account {} is signed by a key that the operator has dropped", account.key());
+            }
+            live.applied(account, false);
+        }
+    }
+
+    private Void reloadAccounts(OperatorConfig next, TrustChain trust) throws ClaimsException, IOException {
         if (!next.resolver().equals(config.resolver())) {
             resolver.replace(Resolvers.open(next.resolver(), next.preload()));
         }
+        boolean otherTrust = !trust.equals(directory.trust());
+        directory.setTrust(trust);
         for (String jwt : next.preload().values()) {
             directory.update(AccountDirectory.decode(jwt), jwt);
         }
@@ -261,6 +292,9 @@ final class OperatorAccess extends AccessControl {
             directory.refresh();
         }
         directory.renameCluster(broker.identity().cluster());
+        if (otherTrust) {
+            recheckAccounts();
+        }
         return null;
     }
 

@@ -26,4 +26,8 @@ public record OperatorConfig(
         preload = Map.copyOf(preload);
         pinnedAccounts = List.copyOf(pinnedAccounts);
     }
+
+    public OperatorConfig withJwts(List<String> operators, Map<String, String> accounts) {
+        return new OperatorConfig(operators, trustedKeys, resolver, accounts, pinnedAccounts, defaultSentinel);
+    }
 }

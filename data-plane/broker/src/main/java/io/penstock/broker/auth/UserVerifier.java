@@ -27,11 +27,11 @@ final class UserVerifier {
     /** The end of the year 9999, in unix seconds; timers cannot count to every later time. */
     private static final long LATEST_EXPIRY = 253_402_300_799L;
 
-    private final TrustChain trust;
+    private final Supplier<TrustChain> trust;
     private final Supplier<String> region;
 
     /** @param region gives this node's region, or null without gateways */
-    UserVerifier(TrustChain trust, Supplier<String> region) {
+    UserVerifier(Supplier<TrustChain> trust, Supplier<String> region) {
         this.region = region;
         this.trust = trust;
     }
@@ -53,7 +53,7 @@ final class UserVerifier {
             Instant now)
             throws RefusedException {
         AccountClaims issuer = account.claims();
-        if (!trust.trusts(issuer.issuer())) {
+        if (!trust.get().trusts(issuer.issuer())) {
             throw new RefusedException("account " + account.key() + " is not signed by a trusted operator");
         }
         io.penstock.claims.UserLimits limits = effectiveLimits(claims, account);
@@ -141,7 +141,7 @@ final class UserVerifier {
         AccountClaims issuer = account.claims();
         Optional<SigningKey> key = issuer.signingKey(claims.issuer());
         if (claims.issuer().equals(issuer.subject())) {
-            if (account.isProvisional() || !trust.demandsSigningKeys(issuer.issuer())) {
+            if (account.isProvisional() || !trust.get().demandsSigningKeys(issuer.issuer())) {
                 return claims.limits();
             }
             if (key.isEmpty()) {

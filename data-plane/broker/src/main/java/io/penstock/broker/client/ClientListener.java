@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.penstock.broker.ConnectionInfo;
 import io.penstock.broker.ConnectionKind;
 import io.penstock.broker.ConnectionType;
+import io.penstock.broker.options.ProxyProtocol;
 import io.penstock.broker.transport.ChannelSettings;
 import io.penstock.broker.transport.LoopLane;
 import io.penstock.broker.transport.TlsContexts;
@@ -38,6 +39,9 @@ public final class ClientListener {
         channel.pipeline().addLast("client", new ClientInput(connection));
         if (!context.clients().admit(connection)) {
             return;
+        }
+        if (context.options().proxyProtocol().appliesTo(ProxyProtocol.Listener.CLIENT, peer.getAddress())) {
+            ProxyStart.begin(connection);
         }
         TlsContexts tls = context.access().clientTls();
         if (tls == null) {

@@ -36,6 +36,8 @@ public final class ServerInfo {
         String advertised = webSocket ? ws.advertise() : options.clientAdvertise();
         String host = webSocket ? ws.host() : options.host();
         int port = address == null ? (webSocket ? ws.port() : options.port()) : address.getPort();
+        // Before the PROXY header it would be the balancer's address.
+        String clientIp = ProxyStart.isWaiting(connection.channel().pipeline()) ? null : info.remoteHost();
         return new InfoJson(
                         node.identity(),
                         advertised == null ? host : hostOf(advertised),
@@ -48,7 +50,7 @@ public final class ServerInfo {
                         maxPayload,
                         options.jetStream(),
                         info.id(),
-                        info.remoteHost(),
+                        clientIp,
                         info.nonce(),
                         connectUrls.apply(info.type()),
                         lameDuck,

@@ -117,7 +117,7 @@ public final class TlsStart extends ChannelInboundHandlerAdapter {
             connection.close(ClosedReason.TLS_HANDSHAKE_FAILURE, ErrorText.THROTTLED);
             return;
         }
-        pipeline().addFirst("tls", tls.handler());
+        ProxyStart.addBehind(pipeline(), "tls", tls.handler());
     }
 
     private ChannelPipeline pipeline() {

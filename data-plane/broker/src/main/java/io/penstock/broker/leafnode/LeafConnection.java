@@ -86,15 +86,15 @@ public final class LeafConnection extends AccountConnection implements LeafEndpo
             LoopLane lane,
             Channel channel,
             ConnectionType type,
-            String host,
+            InetSocketAddress peer,
             Handshake handshake) {
 
         ConnectionInfo info = new ConnectionInfo(
                 context.node().nextId(),
                 ConnectionKind.LEAF,
                 type,
-                host,
-                ((InetSocketAddress) channel.remoteAddress()).getPort(),
+                peer.getAddress().getHostAddress(),
+                peer.getPort(),
                 context.clients().access().randomText(),
                 false,
                 null,

@@ -9,11 +9,13 @@ import io.penstock.broker.ConnectionType;
 import io.penstock.broker.LeafNodes;
 import io.penstock.broker.account.LocalAccount;
 import io.penstock.broker.client.AccountConnection;
+import io.penstock.broker.client.ProxyStart;
 import io.penstock.broker.context.OwnAddresses;
 import io.penstock.broker.leaf.LeafListener;
 import io.penstock.broker.leaf.LeafRemote;
 import io.penstock.broker.metering.TrafficStats;
 import io.penstock.broker.options.BrokerOptions;
+import io.penstock.broker.options.ProxyProtocol;
 import io.penstock.broker.transport.Acceptor;
 import io.penstock.broker.transport.ChannelSettings;
 import io.penstock.broker.transport.ErrorText;
@@ -112,9 +114,13 @@ public final class Leaves implements LeafNodes {
 
     private void accept(Channel channel, LoopLane lane) {
         ChannelSettings.apply(channel, lane);
-        String host = ((InetSocketAddress) channel.remoteAddress()).getAddress().getHostAddress();
-        admit(LeafConnection.attach(
-                context, lane, channel, ConnectionType.LEAFNODE, host, new AcceptHandshake(context, tls)));
+        InetSocketAddress peer = (InetSocketAddress) channel.remoteAddress();
+        LeafConnection link = LeafConnection.attach(
+                context, lane, channel, ConnectionType.LEAFNODE, peer, new AcceptHandshake(context, tls));
+        if (context.options().proxyProtocol().appliesTo(ProxyProtocol.Listener.LEAFNODES, peer.getAddress())) {
+            ProxyStart.begin(link);
+        }
+        admit(link);
     }
 
     /**
@@ -122,9 +128,10 @@ public final class Leaves implements LeafNodes {
      *
      * @param framing puts the frames in front of the link before it says anything
      */
-    public void acceptWebSocket(Channel channel, LoopLane lane, String host, Consumer<AccountConnection> framing) {
+    public void acceptWebSocket(
+            Channel channel, LoopLane lane, InetSocketAddress peer, Consumer<AccountConnection> framing) {
         LeafConnection link = LeafConnection.attach(
-                context, lane, channel, ConnectionType.LEAFNODE_WS, host, new AcceptHandshake(context, null));
+                context, lane, channel, ConnectionType.LEAFNODE_WS, peer, new AcceptHandshake(context, null));
         framing.accept(link);
         admit(link);
     }

@@ -161,8 +161,8 @@ final class RemoteDialer {
 
     private LeafConnection begin(DialAttempt attempt, Channel opened) {
         ConnectionType type = attempt.url.webSocket() ? ConnectionType.LEAFNODE_WS : ConnectionType.LEAFNODE;
-        String host = ((InetSocketAddress) opened.remoteAddress()).getAddress().getHostAddress();
-        link = LeafConnection.attach(context, lane, opened, type, host, new DialHandshake(context, attempt));
+        InetSocketAddress hub = (InetSocketAddress) opened.remoteAddress();
+        link = LeafConnection.attach(context, lane, opened, type, hub, new DialHandshake(context, attempt));
         link.session.start();
         return link;
     }

@@ -58,6 +58,10 @@ public final class BrokerOptions {
         return values.allowNonTls;
     }
 
+    public ProxyProtocol proxyProtocol() {
+        return values.proxyProtocol;
+    }
+
     /** The WebSocket listener, or null. */
     public WebSocketOptions webSocket() {
         return values.webSocket;
@@ -208,6 +212,7 @@ public final class BrokerOptions {
         private String clientAdvertise;
         private TlsOptions tls;
         private boolean allowNonTls = false;
+        private ProxyProtocol proxyProtocol = ProxyProtocol.OFF;
         private WebSocketOptions webSocket;
         private boolean headers = true;
         private boolean jetStream = false;
@@ -246,6 +251,7 @@ public final class BrokerOptions {
             copy.clientAdvertise = clientAdvertise;
             copy.tls = tls;
             copy.allowNonTls = allowNonTls;
+            copy.proxyProtocol = proxyProtocol;
             copy.webSocket = webSocket;
             copy.headers = headers;
             copy.jetStream = jetStream;
@@ -307,6 +313,11 @@ public final class BrokerOptions {
 
         public Builder allowNonTls(boolean value) {
             this.allowNonTls = value;
+            return this;
+        }
+
+        public Builder proxyProtocol(ProxyProtocol value) {
+            this.proxyProtocol = value;
             return this;
         }
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The HTTP proxies in front of the WebSocket listener whose {@code X-Forwarded-For} is believed. */
+/** The proxies whose word on a client's address is believed, in {@code X-Forwarded-For} or a PROXY header. */
 public record TrustedProxies(List<Network> networks) {
     public static final TrustedProxies NONE = new TrustedProxies(List.of());
 
@@ -68,7 +68,7 @@ public record TrustedProxies(List<Network> networks) {
         return client;
     }
 
-    private boolean trusts(InetAddress address) {
+    boolean trusts(InetAddress address) {
         return networks.stream().anyMatch(network -> network.contains(address));
     }
 }

@@ -38,7 +38,7 @@ public final class AccountDirectory {
     private final AccountRegistry registry;
 
     private final AccountResolver resolver;
-    private final TrustChain trust;
+    private volatile TrustChain trust;
     private final Sharing sharing;
     private final InstantSource clock;
     private final Executor executor;
@@ -82,6 +82,11 @@ public final class AccountDirectory {
 
     public TrustChain trust() {
         return trust;
+    }
+
+    /** Takes the keys of a new operator JWT. On the executor. */
+    public void setTrust(TrustChain next) {
+        trust = next;
     }
 
     /** The account if it is in use here, else null. */
@@ -262,9 +267,14 @@ public final class AccountDirectory {
 
     /** Requires that claims are signed by the operator and make sense. */
     public void validate(AccountClaims claims) throws ClaimsException {
-        if (!trust.trusts(claims.issuer())) {
+        validate(claims, trust);
+    }
+
+    /** The same under an operator JWT that may not be in force yet. */
+    public void validate(AccountClaims claims, TrustChain by) throws ClaimsException {
+        if (!by.trusts(claims.issuer())) {
             throw new ClaimsException(
-                    trust.isForbiddenIdentity(claims.issuer())
+                    by.isForbiddenIdentity(claims.issuer())
                             ? "operator requires issuer to be a signing key"
                             : "account JWT is not signed by a trusted operator");
         }

@@ -95,6 +95,25 @@ public record TrustChain(List<OperatorClaims> operators, Set<String> keys, Strin
         return false;
     }
 
+    /** Whether both lists of JWTs are of the same operators, whatever their signing keys. */
+    public static boolean sameOperators(List<String> jwts, List<String> others) {
+        return subjects(jwts).equals(subjects(others));
+    }
+
+    private static Set<String> subjects(List<String> jwts) {
+        Set<String> subjects = new HashSet<>();
+        for (String jwt : jwts) {
+            try {
+                OperatorClaims operator = JwtDecoder.decodeOperator(jwt.strip());
+                subjects.add(operator.subject());
+            } catch (InvalidTokenException _) {
+                // It equals only itself.
+                subjects.add(jwt);
+            }
+        }
+        return subjects;
+    }
+
     public boolean trusts(String issuer) {
         return keys.contains(issuer);
     }

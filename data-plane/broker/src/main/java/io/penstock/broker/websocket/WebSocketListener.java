@@ -27,8 +27,10 @@ import io.penstock.broker.client.ClientConnection;
 import io.penstock.broker.client.ClientContext;
 import io.penstock.broker.client.ClientInput;
 import io.penstock.broker.client.CookieCredentials;
+import io.penstock.broker.client.ProxyStart;
 import io.penstock.broker.client.TlsStart;
 import io.penstock.broker.leafnode.Leaves;
+import io.penstock.broker.options.ProxyProtocol;
 import io.penstock.broker.options.WebSocketOptions;
 import io.penstock.broker.transport.ChannelSettings;
 import io.penstock.broker.transport.LoopLane;
@@ -66,6 +68,11 @@ public final class WebSocketListener {
         InetSocketAddress peer = (InetSocketAddress) channel.remoteAddress();
         Upgrade upgrade = new Upgrade(lane, options, tls, peer);
         pipeline.addLast("upgrade", upgrade);
+        if (shared.options().proxyProtocol().appliesTo(ProxyProtocol.Listener.WEBSOCKET, peer.getAddress())) {
+            ProxyStart.begin(channel, source -> upgrade.peer = source, () -> {
+                var _ = channel.close();
+            });
+        }
         var _ = lane.loop.schedule(
                 () -> {
                     if (!upgrade.done) {
@@ -81,7 +88,7 @@ public final class WebSocketListener {
         private final LoopLane lane;
         private final WebSocketOptions options;
         private final TlsContexts tls;
-        private final InetSocketAddress peer;
+        private InetSocketAddress peer;
         private HttpRequest request;
         private InetAddress client;
         private boolean done;
@@ -185,7 +192,7 @@ public final class WebSocketListener {
                 }
             };
             if (leaf) {
-                leaves.acceptWebSocket(channel, lane, client.getHostAddress(), framing);
+                leaves.acceptWebSocket(channel, lane, new InetSocketAddress(client, peer.getPort()), framing);
             } else {
                 beginClient(channel, headers, framing);
             }

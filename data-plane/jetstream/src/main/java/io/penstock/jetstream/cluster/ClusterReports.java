@@ -91,6 +91,11 @@ public final class ClusterReports {
                 PeerViews.shortName(replica.node()));
     }
 
+    /** The version that all nodes know; 0 until the metadata leader has recorded one. */
+    public int clusterVersion() {
+        return machine.state().clusterVersion();
+    }
+
     /** What keeps the metadata from being served, in the words clients know; null when nothing does. */
     public String problem() {
         if (!machine.started()) {

@@ -44,7 +44,15 @@ public record Configuration(ServerOptions options, List<ConfigProblem> warnings,
         flags.applyTo(draft);
         flags.advise(problems);
         OptionsValidator.check(draft, problems);
+        if (draft.watchOperator && (draft.operatorJwts.isEmpty() || draft.fileCheckInterval.isZero())) {
+            problems.error("watch_operator needs an operator and a file_check_interval above 0");
+        }
         problems.throwIfAny();
-        return new Configuration(draft.build(), problems.warnings(), problems.isSuspect());
+        ServerOptions options = draft.build();
+        if (draft.production) {
+            ProductionRules.problems(options, draft.plaintextAllowed).forEach(problems::error);
+            problems.throwIfAny();
+        }
+        return new Configuration(options, problems.warnings(), problems.isSuspect());
     }
 }

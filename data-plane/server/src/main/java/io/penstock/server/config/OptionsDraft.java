@@ -8,6 +8,7 @@ import io.penstock.broker.auth.PermissionsConfig;
 import io.penstock.broker.auth.UserConfig;
 import io.penstock.broker.callout.CalloutConfig;
 import io.penstock.broker.options.BrokerOptions;
+import io.penstock.broker.options.ProxyProtocol;
 import io.penstock.broker.options.WebSocketOptions;
 import io.penstock.broker.resolver.ResolverConfig;
 import io.penstock.broker.sharing.MappingConfig;
@@ -20,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 
 /** Options while file and flags are read; null or 0 where nobody has said anything yet. */
 final class OptionsDraft {
@@ -43,6 +45,9 @@ final class OptionsDraft {
     boolean mapTlsCertificates;
     boolean mapWebSocketCertificates;
     boolean allowNonTls;
+    ProxyProtocol proxyProtocol = ProxyProtocol.OFF;
+    boolean production;
+    Set<ProductionRules.Hop> plaintextAllowed = Set.of();
     WebSocketOptions webSocket;
 
     /** 0 admits nobody, and a negative number everybody. */
@@ -110,6 +115,8 @@ final class OptionsDraft {
     Duration lameDuckGrace;
     Path pidFile;
     Path portsFileDirectory;
+    Duration fileCheckInterval = Duration.ofSeconds(10);
+    boolean watchOperator;
 
     ServerOptions build() {
         String listenHost = Objects.requireNonNullElse(emptyToNull(host), ServerOptions.DEFAULT_HOST);
@@ -143,7 +150,8 @@ final class OptionsDraft {
                 pidFile,
                 portsFileDirectory,
                 effectiveClusterName(),
-                featureFlags);
+                featureFlags,
+                new ServerOptions.FileChecks(fileCheckInterval, watchOperator));
     }
 
     /** A cluster without a name of its own has that of its gateway. */
@@ -158,6 +166,7 @@ final class OptionsDraft {
                 .clientAdvertise(clientAdvertise)
                 .tls(tls)
                 .allowNonTls(allowNonTls)
+                .proxyProtocol(proxyProtocol)
                 .webSocket(webSocket)
                 .jetStream(jetStream)
                 .cluster(cluster.build(

@@ -17,6 +17,7 @@ import java.util.Map;
 /** Reads the top level of a configuration file into a draft. */
 final class OptionsReader extends BlockReader {
     private static final Duration LEAST_LAME_DUCK = Duration.ofSeconds(30);
+    private static final Duration LEAST_FILE_CHECK = Duration.ofMillis(100);
     private static final int MOST_TOKENS = 255;
     private static final long SUSPICIOUS_PAYLOAD = 8L << 20;
 
@@ -67,6 +68,10 @@ final class OptionsReader extends BlockReader {
                 options.mapTlsCertificates = tls.mapToUser();
             }
             case "allow_non_tls" -> options.allowNonTls = Values.flag(value);
+            case "proxy_protocol" -> options.proxyProtocol = ProxyProtocolReader.read(value, problems);
+            case "production" -> options.production = Values.flag(value);
+            case "plaintext_allowed" ->
+                options.plaintextAllowed = Values.choices(key, value, ProductionRules.Hop.class);
             case "cluster" -> ClusterReader.read(value, options, problems);
             case "gateway" -> options.gateway = GatewayReader.read(value, problems);
             case "leaf", "leafnodes" -> LeafReader.read(key, value, options.leaves, problems);
@@ -196,6 +201,8 @@ final class OptionsReader extends BlockReader {
         switch (key) {
             case "pidfile", "pid_file" -> options.pidFile = path(value);
             case "ports_file_dir" -> options.portsFileDirectory = path(value);
+            case "file_check_interval" -> options.fileCheckInterval = checkInterval(key, value);
+            case "watch_operator" -> options.watchOperator = Values.flag(value);
             case "store_dir", "storedir" -> JetStreamReader.storeDirectory(value, options);
             case "jetstream" -> JetStreamReader.read(value, options, problems);
             case "metering" -> MeteringReader.read(value, options, problems);
@@ -204,6 +211,15 @@ final class OptionsReader extends BlockReader {
             }
         }
         return true;
+    }
+
+    private Duration checkInterval(String key, ConfigValue value) throws ConfigException {
+        boolean off = value instanceof ConfigValue.Whole whole && whole.value() == 0;
+        Duration interval = off ? Duration.ZERO : Values.duration(key, value, problems);
+        if (!interval.isZero() && (interval.compareTo(LEAST_FILE_CHECK) < 0 || interval.toHours() >= 24)) {
+            throw new ConfigException(value.position(), key + " must be 0, or at least 100ms and less than 24h");
+        }
+        return interval;
     }
 
     private boolean identity(String key, ConfigValue value) throws ConfigException {

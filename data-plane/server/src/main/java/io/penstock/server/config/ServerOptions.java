@@ -4,6 +4,7 @@ import io.penstock.broker.auth.AuthConfig;
 import io.penstock.broker.options.BrokerOptions;
 import io.penstock.server.log.SyslogAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
@@ -37,7 +38,8 @@ public record ServerOptions(
         Path pidFile,
         Path portsFileDirectory,
         String clusterName,
-        Map<String, Boolean> featureFlags) {
+        Map<String, Boolean> featureFlags,
+        FileChecks fileChecks) {
     public static final String DEFAULT_HOST = "0.0.0.0";
     public static final int DEFAULT_PORT = 4222;
     /** A port value that asks the operating system for a free one, as files and flags write it. */
@@ -48,6 +50,34 @@ public record ServerOptions(
         metadata = Map.copyOf(metadata);
         featureFlags = Map.copyOf(featureFlags);
     }
+
+    public ServerOptions withAuth(AuthConfig next) {
+        return new ServerOptions(
+                configFile,
+                configDigest,
+                serverName,
+                tags,
+                metadata,
+                broker,
+                jetStream,
+                metering,
+                next,
+                logging,
+                monitoring,
+                pidFile,
+                portsFileDirectory,
+                clusterName,
+                featureFlags,
+                fileChecks);
+    }
+
+    /**
+     * Reloading without a signal.
+     *
+     * @param interval between two looks at the files; zero for none
+     * @param operator whether the operator's JWT is reloaded beside the certificates
+     */
+    public record FileChecks(Duration interval, boolean operator) {}
 
     /**
      * The log.

@@ -32,11 +32,7 @@ final class UnavailableReader {
                 }
             }
             case "ocsp_cache" -> problems.ignored(key, value, "there are no OCSP checks");
-            case "proxy_protocol" -> {
-                if (Values.flag(value)) {
-                    problems.unavailable(key, value, "the PROXY protocol is");
-                }
-            }
+
             case "proxies" -> {
                 if (!Values.block(key, value).entries().isEmpty()) {
                     problems.unavailable(key, value, "trusted proxies are");

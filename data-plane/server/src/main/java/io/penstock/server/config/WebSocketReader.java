@@ -91,7 +91,7 @@ final class WebSocketReader extends BlockReader {
             case "token_cookie" -> tokenCookie = Values.text(value);
             case "no_auth_user" -> noAuthUser = Values.text(value);
             case "headers" -> headers(value);
-            case "trusted_proxies" -> trustedProxies = proxies(value);
+            case "trusted_proxies" -> trustedProxies = proxies(key, value);
             default -> {
                 return false;
             }
@@ -113,13 +113,13 @@ final class WebSocketReader extends BlockReader {
         return origins;
     }
 
-    private static TrustedProxies proxies(ConfigValue value) throws ConfigException {
+    static TrustedProxies proxies(String key, ConfigValue value) throws ConfigException {
         try {
             return new TrustedProxies(Values.texts(value).stream()
                     .map(TrustedProxies.Network::parse)
                     .toList());
         } catch (IllegalArgumentException e) {
-            throw new ConfigException(value.position(), "trusted_proxies: " + e.getMessage());
+            throw new ConfigException(value.position(), key + ": " + e.getMessage());
         }
     }
 

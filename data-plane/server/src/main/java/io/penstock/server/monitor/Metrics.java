@@ -8,6 +8,7 @@ import io.penstock.broker.metering.TrafficStats;
 import io.penstock.broker.ratelimit.Rate;
 import io.penstock.broker.ratelimit.RateLimitStats;
 import io.penstock.claims.RateLimits;
+import io.penstock.consensus.link.VersionRange;
 import io.penstock.jetstream.StorageFigures;
 import io.penstock.server.memory.MemoryPlan;
 import io.penstock.server.metering.MeteringFigures;
@@ -28,6 +29,8 @@ final class Metrics {
     static String of(Source source) {
         Metrics metrics = new Metrics(source);
         metrics.server();
+        metrics.versions();
+        source.files().write(metrics.scrape);
         GatewayMetrics.write(metrics.scrape, source.broker().regions());
         source.broker().accounts().accounts().forEach(metrics::account);
         JetStreamSource jetStream = source.jetStream();
@@ -40,6 +43,26 @@ final class Metrics {
         }
         metrics.process();
         return metrics.scrape.text();
+    }
+
+    private boolean isHealthy() {
+        try {
+            return new Healthz(source).answer(new HttpQuery(_ -> null)).code() == 200;
+        } catch (PageException e) {
+            throw new IllegalStateException("a query without parameters is valid", e);
+        }
+    }
+
+    private void versions() {
+        gauge(
+                "penstock_node_version",
+                "The highest cluster version that this node knows.",
+                VersionRange.SUPPORTED.highest());
+        source.clusterVersion()
+                .ifPresent(version -> gauge(
+                        "penstock_cluster_version",
+                        "The version of formats that all nodes know; 0 while one is older than version 3.",
+                        version));
     }
 
     private void server() {
@@ -60,6 +83,7 @@ final class Metrics {
                 "When the server started.",
                 stats.started().getEpochSecond());
         gauge("penstock_server_ready", "Whether all listeners are open.", source.isReady() ? 1 : 0);
+        gauge("penstock_server_healthy", "Whether /healthz answers 200.", isHealthy() ? 1 : 0);
         gauge(
                 "penstock_server_lame_duck",
                 "Whether clients are being let go.",

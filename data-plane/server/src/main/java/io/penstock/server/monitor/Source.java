@@ -7,6 +7,7 @@ import io.penstock.server.metering.MeteringFigures;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Map;
+import java.util.OptionalInt;
 
 /** What the pages tell about. All methods may be called from any thread. */
 public interface Source {
@@ -29,6 +30,15 @@ public interface Source {
     /** How usage reports go, or null without metering. */
     default MeteringFigures metering() {
         return null;
+    }
+
+    default FileFigures files() {
+        return new FileFigures(Map.of(), false);
+    }
+
+    /** The version that the cluster has agreed on, 0 before it has; empty without a cluster or an answer. */
+    default OptionalInt clusterVersion() {
+        return OptionalInt.empty();
     }
 
     /** The bound monitoring port, 0 when there is none. */

@@ -5,9 +5,11 @@ import io.penstock.server.config.syntax.ConfigException;
 import io.penstock.server.config.syntax.ConfigValue;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /** Turns parsed values into the types the options have; a value of another kind is an error at its place. */
 public final class Values {
@@ -77,6 +79,23 @@ public final class Values {
             return texts;
         }
         return List.of(text(value));
+    }
+
+    /** One or several of an enum's constants, written in any case. */
+    public static <E extends Enum<E>> Set<E> choices(String key, ConfigValue value, Class<E> type)
+            throws ConfigException {
+        List<E> all = List.of(type.getEnumConstants());
+        List<String> names = all.stream().map(choice -> lower(choice.name())).toList();
+        Set<E> chosen = EnumSet.noneOf(type);
+        for (String text : texts(value)) {
+            int index = names.indexOf(lower(text.strip()));
+            if (index < 0) {
+                throw new ConfigException(
+                        value.position(), key + ": \"" + text + "\" is not one of " + String.join(", ", names));
+            }
+            chosen.add(all.get(index));
+        }
+        return chosen;
     }
 
     /** A duration; a bare number is seconds, which earns a warning because its unit is easily mistaken. */
