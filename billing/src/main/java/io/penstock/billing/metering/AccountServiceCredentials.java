@@ -8,6 +8,7 @@ import io.penstock.billing.store.Ids;
 import io.penstock.statement.Statement;
 import io.penstock.statement.StatementSecret;
 import io.penstock.statement.StatementSigner;
+import io.penstock.support.tls.OutgoingTls;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -24,14 +25,16 @@ final class AccountServiceCredentials implements Credential.Source {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
     private static final ObjectMapper JSON = new ObjectMapper();
 
-    private final HttpClient http = HttpClient.newBuilder()
-            .version(HttpClient.Version.HTTP_1_1)
-            .connectTimeout(TIMEOUT)
-            .build();
+    private final HttpClient http;
     private final URI url;
     private final StatementSigner signer;
 
-    AccountServiceCredentials(URI url, StatementSecret secret) {
+    AccountServiceCredentials(URI url, StatementSecret secret, OutgoingTls tls) {
+        this.http = HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(TIMEOUT)
+                .sslContext(tls.sslContext())
+                .build();
         this.url = url;
         this.signer = new StatementSigner("billing", secret);
     }
@@ -50,7 +53,7 @@ final class AccountServiceCredentials implements Credential.Source {
         try {
             response = http.send(request, HttpResponse.BodyHandlers.ofByteArray());
         } catch (IOException e) {
-            throw new IOException("account-service does not answer at " + url, e);
+            throw new IOException("account-service does not answer at " + url + ": " + e, e);
         }
         if (response.statusCode() / 100 != 2) {
             throw new IOException(

@@ -3,6 +3,7 @@ package io.penstock.billing.metering;
 import io.penstock.billing.clock.BillingClock;
 import io.penstock.billing.store.Transactions;
 import io.penstock.statement.StatementSecret;
+import io.penstock.support.tls.OutgoingTls;
 import io.quarkus.runtime.ShutdownEvent;
 import io.quarkus.runtime.StartupEvent;
 import jakarta.enterprise.event.Observes;
@@ -34,16 +35,23 @@ class MeteringService implements HealthCheck {
     private final Intake intake;
     private final IntakeProgress progress;
     private final BillingClock clock;
+    private final OutgoingTls tls;
 
     private volatile List<Reader> readers = List.of();
 
     MeteringService(
-            Config config, Transactions transactions, Intake intake, IntakeProgress progress, BillingClock clock) {
+            Config config,
+            Transactions transactions,
+            Intake intake,
+            IntakeProgress progress,
+            BillingClock clock,
+            OutgoingTls tls) {
         this.config = config;
         this.transactions = transactions;
         this.intake = intake;
         this.progress = progress;
         this.clock = clock;
+        this.tls = tls;
     }
 
     void start(@Observes StartupEvent event) {
@@ -54,7 +62,8 @@ class MeteringService implements HealthCheck {
         }
         Credential.Source credentials = new AccountServiceCredentials(
                 config.getValue("penstock.account-service.url", URI.class),
-                StatementSecret.parse(SECRET_KEY, config.getValue(SECRET_KEY, String.class)));
+                StatementSecret.parse(SECRET_KEY, config.getValue(SECRET_KEY, String.class)),
+                tls);
         readers =
                 regions.stream().map(region -> new Reader(region, credentials)).toList();
         readers.forEach(reader -> reader.consumer.start());
@@ -72,7 +81,7 @@ class MeteringService implements HealthCheck {
 
         Reader(UsageRegion region, Credential.Source credentials) {
             this.region = region;
-            this.consumer = new UsageConsumer(region.urls(), credentials, this, Clock.systemUTC());
+            this.consumer = new UsageConsumer(region.urls(), tls, credentials, this, Clock.systemUTC());
         }
 
         @Override

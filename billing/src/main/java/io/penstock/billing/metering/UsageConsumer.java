@@ -12,6 +12,7 @@ import io.nats.client.PullSubscribeOptions;
 import io.nats.client.api.AckPolicy;
 import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.ConsumerInfo;
+import io.penstock.support.tls.OutgoingTls;
 import java.io.IOException;
 import java.time.Clock;
 import java.time.Duration;
@@ -55,6 +56,7 @@ final class UsageConsumer implements AutoCloseable {
     private record Position(long streamSequence, Instant storedAt) {}
 
     private final List<String> urls;
+    private final OutgoingTls tls;
     private final Credential.Source credentials;
     private final Sink sink;
     private final Clock realClock;
@@ -68,8 +70,9 @@ final class UsageConsumer implements AutoCloseable {
     private Instant lastFetch = Instant.MIN;
     private Position awaited;
 
-    UsageConsumer(List<String> urls, Credential.Source credentials, Sink sink, Clock realClock) {
+    UsageConsumer(List<String> urls, OutgoingTls tls, Credential.Source credentials, Sink sink, Clock realClock) {
         this.urls = urls;
+        this.tls = tls;
         this.credentials = credentials;
         this.sink = sink;
         this.realClock = realClock;
@@ -161,8 +164,7 @@ final class UsageConsumer implements AutoCloseable {
     }
 
     private Options options() {
-        return Options.builder()
-                .servers(urls.toArray(String[]::new))
+        return tls.nats(Options.builder(), urls)
                 .connectionName("penstock billing")
                 .authHandler(Nats.staticCredentials(
                         credential.jwt().toCharArray(), credential.seed().toCharArray()))

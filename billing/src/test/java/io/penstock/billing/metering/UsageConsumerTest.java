@@ -11,6 +11,7 @@ import io.nats.client.Nats;
 import io.nats.client.api.RetentionPolicy;
 import io.nats.client.api.StreamConfiguration;
 import io.penstock.claims.TestingNatsServer;
+import io.penstock.support.tls.OutgoingTls;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +19,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -67,7 +69,11 @@ class UsageConsumerTest {
         String seed = new String(NKey.createUser(null).getSeed());
         TestingSink sink = new TestingSink();
         try (UsageConsumer consumer = new UsageConsumer(
-                List.of("nats://127.0.0.1:" + port), () -> credential(seed), sink, Clock.systemUTC())) {
+                List.of("nats://127.0.0.1:" + port),
+                OutgoingTls.of(Optional.empty()),
+                () -> credential(seed),
+                sink,
+                Clock.systemUTC())) {
             consumer.start();
             await().atMost(LIMIT)
                     .until(() ->

@@ -10,6 +10,7 @@ import io.penstock.controlplane.accountservice.AccountServiceApi.Rotation;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.statement.StatementSecret;
+import io.penstock.support.tls.OutgoingTls;
 import io.quarkus.rest.client.reactive.QuarkusRestClientBuilder;
 import io.smallrye.mutiny.Uni;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -50,16 +51,19 @@ public class HttpAccountService implements AccountService {
     HttpAccountService(
             @ConfigProperty(name = "penstock.account-service.url") URI url,
             @ConfigProperty(name = SECRET) String secret,
+            OutgoingTls tls,
             Clock clock) {
-        this(url, secret, clock, Duration.ofSeconds(8));
+        this(url, secret, tls, clock, Duration.ofSeconds(8));
     }
 
-    HttpAccountService(URI url, String secret, Clock clock, Duration timeout) {
+    HttpAccountService(URI url, String secret, OutgoingTls tls, Clock clock, Duration timeout) {
         this.timeout = timeout;
-        this.api = QuarkusRestClientBuilder.newBuilder()
-                .baseUri(url.resolve("/"))
+        QuarkusRestClientBuilder builder = QuarkusRestClientBuilder.newBuilder();
+        InternalTls.of(url, tls).ifPresent(trust -> builder.tlsConfiguration(trust.forTypedClient()));
+        this.api = builder.baseUri(url.resolve("/"))
                 .connectTimeout(InternalCalls.CONNECT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .property(QuarkusRestClientProperties.CONNECTION_POOL_SIZE, InternalCalls.MAX_CONNECTIONS)
+                .property(QuarkusRestClientProperties.CONNECTION_TTL, InternalCalls.IDLE_SECONDS)
                 .disableDefaultMapper(true)
                 .register(new StatementFilter(StatementSecret.parse(SECRET, secret), clock))
                 .register(new RefusalMapper())

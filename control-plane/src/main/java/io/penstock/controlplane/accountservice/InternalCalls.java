@@ -13,6 +13,9 @@ public final class InternalCalls {
     /** More than the calls to billing that may run at a time, so that none of them waits for a connection. */
     public static final int MAX_CONNECTIONS = 256;
 
+    /** Seconds that a connection may idle. One to a replica whose host vanished would otherwise time a later call out. */
+    public static final int IDLE_SECONDS = 5;
+
     private InternalCalls() {}
 
     /**

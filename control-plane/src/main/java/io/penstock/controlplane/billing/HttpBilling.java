@@ -1,8 +1,10 @@
 package io.penstock.controlplane.billing;
 
 import io.penstock.controlplane.accountservice.InternalCalls;
+import io.penstock.controlplane.accountservice.InternalTls;
 import io.penstock.controlplane.accountservice.StatementFilter;
 import io.penstock.statement.StatementSecret;
+import io.penstock.support.tls.OutgoingTls;
 import io.quarkus.runtime.Startup;
 import io.smallrye.mutiny.Uni;
 import jakarta.annotation.PreDestroy;
@@ -31,6 +33,7 @@ import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.jboss.logging.Logger;
 import org.jboss.resteasy.reactive.RestResponse;
 import org.jboss.resteasy.reactive.client.api.QuarkusRestClientProperties;
+import org.jboss.resteasy.reactive.client.impl.ClientBuilderImpl;
 import org.jboss.resteasy.reactive.client.impl.UniInvoker;
 
 /** Billing over HTTP, with signed statements and a bounded number of calls at a time. */
@@ -50,16 +53,20 @@ public class HttpBilling implements Billing {
     HttpBilling(
             @ConfigProperty(name = "penstock.billing.url") Optional<URI> url,
             @ConfigProperty(name = SECRET) Optional<String> secret,
+            OutgoingTls tls,
             Clock clock) {
         this.url = url;
-        this.client = url.map(_ -> newClient(StatementSecret.parse(SECRET, secret.orElse("")), clock));
+        this.client = url.map(
+                at -> newClient(StatementSecret.parse(SECRET, secret.orElse("")), InternalTls.of(at, tls), clock));
     }
 
     /** Calls are forwarded with any method and path, so this uses the client's fluent API and no interface. */
-    private static Client newClient(StatementSecret secret, Clock clock) {
-        return ClientBuilder.newBuilder()
-                .connectTimeout(InternalCalls.CONNECT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+    private static Client newClient(StatementSecret secret, Optional<InternalTls> tls, Clock clock) {
+        ClientBuilderImpl builder = (ClientBuilderImpl) ClientBuilder.newBuilder();
+        tls.ifPresent(builder::tlsConfig);
+        return builder.connectTimeout(InternalCalls.CONNECT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .property(QuarkusRestClientProperties.CONNECTION_POOL_SIZE, InternalCalls.MAX_CONNECTIONS)
+                .property(QuarkusRestClientProperties.CONNECTION_TTL, InternalCalls.IDLE_SECONDS)
                 .register(new StatementFilter(secret, clock))
                 .build();
     }

@@ -15,6 +15,7 @@ import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.region.BrokerAddresses;
 import io.penstock.controlplane.web.Ids;
+import io.penstock.support.tls.OutgoingTls;
 import io.quarkus.scheduler.Scheduled;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
@@ -75,6 +76,9 @@ public class NatsBroker implements Broker {
     @Inject
     BrokerAddresses addresses;
 
+    @Inject
+    OutgoingTls tls;
+
     /**
      * The broker hides requests with a reply subject of this prefix, and their answers, from the tenant's clients. It refuses the
      * prefix from any but a management connection.
@@ -87,7 +91,7 @@ public class NatsBroker implements Broker {
 
     /** What belongs to one account. Guarded by itself, so that accounts do not wait for each other. */
     private static final class Lane {
-        private SharedConnection connection;
+        private volatile SharedConnection connection;
         /** Not used for a connection yet; null when it was. */
         private ManagementCredential unused;
 
@@ -122,6 +126,11 @@ public class NatsBroker implements Broker {
             }
             LockSupport.parkNanos(NOBODY_GAP.toNanos());
         }
+    }
+
+    /** Management connections that are kept for accounts. Does not wait for a lane that is connecting. */
+    long openConnections() {
+        return lanes.values().stream().filter(lane -> lane.connection != null).count();
     }
 
     /** Runs {@code work} on the account's connection, which stays open until it returns. */
@@ -332,7 +341,7 @@ public class NatsBroker implements Broker {
 
     private Connection connect(String accountId, ManagementCredential credential, Options.Builder builder) {
         List<String> urls = addresses.of(accountId);
-        Options options = builder.servers(urls.toArray(String[]::new))
+        Options options = tls.nats(builder, urls)
                 .noRandomize()
                 .authHandler(Nats.staticCredentials(
                         credential.jwt().toCharArray(), credential.seed().toCharArray()))

@@ -3,6 +3,7 @@ package io.penstock.controlplane.web;
 import io.penstock.controlplane.problem.ErrorCode;
 import io.penstock.controlplane.problem.ProblemException;
 import io.penstock.controlplane.tenancy.Principal;
+import io.penstock.support.proxy.ClientAddresses;
 import io.vertx.ext.web.RoutingContext;
 import jakarta.enterprise.context.RequestScoped;
 import jakarta.inject.Inject;
@@ -14,6 +15,9 @@ public class RequestInfo {
 
     @Inject
     RoutingContext routing;
+
+    @Inject
+    ClientAddresses addresses;
 
     private Principal principal;
 
@@ -34,9 +38,7 @@ public class RequestInfo {
     }
 
     public String ip() {
-        return routing.request().remoteAddress() == null
-                ? null
-                : routing.request().remoteAddress().hostAddress();
+        return addresses.of(routing.request());
     }
 
     /** At most 200 characters of the User-Agent header, or null. */

@@ -15,6 +15,7 @@ import io.penstock.statement.StatementRejectedException;
 import io.penstock.statement.StatementSecret;
 import io.penstock.statement.StatementSigner;
 import io.penstock.statement.StatementVerifier;
+import io.penstock.support.tls.OutgoingTls;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import io.smallrye.mutiny.TimeoutException;
@@ -27,6 +28,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -90,7 +92,8 @@ class HttpAccountServiceTest {
 
     private AccountService client(Duration timeout) {
         URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-        return new HttpAccountService(url, QuickProfile.SECRET, Clock.systemUTC(), timeout);
+        return new HttpAccountService(
+                url, QuickProfile.SECRET, OutgoingTls.of(Optional.empty()), Clock.systemUTC(), timeout);
     }
 
     @Test

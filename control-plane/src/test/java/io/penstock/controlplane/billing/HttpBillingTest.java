@@ -14,6 +14,7 @@ import io.penstock.statement.StatementRejectedException;
 import io.penstock.statement.StatementSecret;
 import io.penstock.statement.StatementSigner;
 import io.penstock.statement.StatementVerifier;
+import io.penstock.support.tls.OutgoingTls;
 import io.quarkus.test.junit.QuarkusTest;
 import io.quarkus.test.junit.TestProfile;
 import java.io.IOException;
@@ -62,7 +63,8 @@ class HttpBillingTest {
         server.createContext("/", this::answer);
         server.start();
         URI url = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
-        billing = new HttpBilling(Optional.of(url), Optional.of(SECRET), Clock.systemUTC());
+        billing = new HttpBilling(
+                Optional.of(url), Optional.of(SECRET), OutgoingTls.of(Optional.empty()), Clock.systemUTC());
     }
 
     @AfterEach
@@ -172,7 +174,8 @@ class HttpBillingTest {
     void urlWithoutASecretIsRefusedByName() {
         Optional<URI> url =
                 Optional.of(URI.create("http://127.0.0.1:" + server.getAddress().getPort()));
-        assertThatThrownBy(() -> new HttpBilling(url, Optional.empty(), Clock.systemUTC()))
+        assertThatThrownBy(() ->
+                        new HttpBilling(url, Optional.empty(), OutgoingTls.of(Optional.empty()), Clock.systemUTC()))
                 .hasMessageContaining("penstock.billing.secret");
     }
 

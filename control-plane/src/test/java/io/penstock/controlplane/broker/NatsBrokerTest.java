@@ -11,10 +11,12 @@ import io.penstock.claims.TestingNatsServer;
 import io.penstock.controlplane.testing.RealBrokerResource;
 import io.penstock.controlplane.testing.TestingAccountService;
 import io.penstock.controlplane.web.Ids;
+import io.penstock.support.tls.OutgoingTls;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -64,6 +66,7 @@ class NatsBrokerTest {
         broker.ids = new Ids(broker.clock);
         broker.accountService = new TestingAccountService();
         broker.addresses = account -> List.of(url);
+        broker.tls = OutgoingTls.of(Optional.empty());
         // A node without accounts has no management connections.
         broker.inboxPrefix = "_INBOX.";
         return broker;

@@ -10,6 +10,7 @@ import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.penstock.accountservice.config.ServiceConfig;
 import io.penstock.accountservice.operator.SystemUser;
+import io.penstock.support.tls.OutgoingTls;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -37,16 +38,13 @@ public final class SystemConnection implements NodeClaims {
 
     private static final String AUDIT_EVENTS = "$SYS.ACCOUNT.*.JS.AUDIT";
 
-    /** @param eventQueue the queue group for events; null when this is the only region */
-    record Target(String region, List<String> urls, String eventQueue) {
-        boolean alone() {
-            return eventQueue == null;
-        }
-    }
+    /** @param alone whether this is the only region */
+    record Target(String region, List<String> urls, boolean alone) {}
 
     private final Target target;
     private final SystemUser user;
     private final ServiceConfig config;
+    private final OutgoingTls tls;
     private final NodeReplies replies;
     /** The body of a question that only this region's nodes answer. */
     private final byte[] ownNodes;
@@ -56,7 +54,8 @@ public final class SystemConnection implements NodeClaims {
     private volatile Set<String> nodes = Set.of();
     private final CountDownLatch closed = new CountDownLatch(1);
 
-    SystemConnection(Target target, SystemUser user, ServiceConfig config, ObjectMapper json) {
+    SystemConnection(Target target, SystemUser user, ServiceConfig config, ObjectMapper json, OutgoingTls tls) {
+        this.tls = tls;
         this.target = target;
         this.user = user;
         this.config = config;
@@ -92,8 +91,7 @@ public final class SystemConnection implements NodeClaims {
     }
 
     private void connect(Runnable onConnected, Consumer<Message> onEvent) throws IOException, InterruptedException {
-        Options options = Options.builder()
-                .servers(target.urls().toArray(String[]::new))
+        Options options = tls.nats(Options.builder(), target.urls())
                 .connectionName("penstock account-service")
                 .authHandler(new SystemLogin(user))
                 .pingInterval(KEEP_ALIVE)
@@ -125,12 +123,9 @@ public final class SystemConnection implements NodeClaims {
         announce(fresh, onConnected);
     }
 
-    private void subscribe(Dispatcher dispatcher, String subject) {
-        if (target.alone()) {
-            dispatcher.subscribe(subject);
-        } else {
-            dispatcher.subscribe(subject, target.eventQueue());
-        }
+    /** With one queue group, one connection of one replica gets each event. */
+    private static void subscribe(Dispatcher dispatcher, String subject) {
+        dispatcher.subscribe(subject, "account-service");
     }
 
     private void announce(Connection source, Runnable onConnected) {

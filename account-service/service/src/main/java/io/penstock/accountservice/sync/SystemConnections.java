@@ -5,10 +5,10 @@ import io.nats.client.Message;
 import io.penstock.accountservice.config.RegionSettings;
 import io.penstock.accountservice.config.ServiceConfig;
 import io.penstock.accountservice.operator.SystemUser;
+import io.penstock.support.tls.OutgoingTls;
 import jakarta.annotation.PreDestroy;
 import jakarta.enterprise.context.ApplicationScoped;
 import java.util.List;
-import java.util.UUID;
 import java.util.function.Consumer;
 
 /** One connection to the system account for each region, so that no region depends on another or on the gateways. */
@@ -16,12 +16,16 @@ import java.util.function.Consumer;
 public class SystemConnections {
     private final List<SystemConnection> regions;
 
-    SystemConnections(SystemUser user, ServiceConfig config, RegionSettings settings, ObjectMapper json) {
-        // Events cross the gateways. With one queue group for its connections, this process gets each event once.
-        String queue = settings.several() ? "account-service-" + UUID.randomUUID() : null;
+    SystemConnections(
+            SystemUser user, ServiceConfig config, RegionSettings settings, ObjectMapper json, OutgoingTls tls) {
+
         regions = settings.brokerUrls().entrySet().stream()
                 .map(region -> new SystemConnection(
-                        new SystemConnection.Target(region.getKey(), region.getValue(), queue), user, config, json))
+                        new SystemConnection.Target(region.getKey(), region.getValue(), !settings.several()),
+                        user,
+                        config,
+                        json,
+                        tls))
                 .toList();
     }
 

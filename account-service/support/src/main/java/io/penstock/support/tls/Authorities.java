@@ -1,0 +1,105 @@
+package io.penstock.support.tls;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jboss.logging.Logger;
+
+/** The trusted authorities: those of a PEM file as it is now, those of the JVM, or both. Thread-safe. */
+final class Authorities {
+    private static final Logger LOG = Logger.getLogger(Authorities.class);
+
+    private final Optional<Path> file;
+    private final boolean withSystem;
+
+    private byte[] content;
+    private X509ExtendedTrustManager manager;
+    private boolean failing;
+
+    /** @throws IllegalArgumentException when the file holds no certificates */
+    Authorities(Optional<Path> file, boolean withSystem) {
+        this.file = file;
+        this.withSystem = withSystem;
+        if (file.isPresent()) {
+            try {
+                read(file.get());
+            } catch (IOException | GeneralSecurityException e) {
+                throw new IllegalArgumentException(unusable(e), e);
+            }
+        }
+    }
+
+    /** Reads the file for each handshake. While it cannot be used, the authorities that it last held apply. */
+    synchronized X509ExtendedTrustManager current() {
+        try {
+            if (file.isPresent()) {
+                read(file.get());
+            } else if (manager == null) {
+                manager = managerOf(null);
+            }
+            failing = false;
+        } catch (IOException | GeneralSecurityException e) {
+            if (manager == null) {
+                throw new IllegalStateException("the JVM's trust store cannot be read", e);
+            }
+            if (!failing) {
+                LOG.errorf("%s; the earlier authorities stay in use", unusable(e));
+            }
+            failing = true;
+        }
+        return manager;
+    }
+
+    /** Whether the file, as it is now, cannot be used. */
+    synchronized boolean isFailing() {
+        if (file.isPresent()) {
+            var _ = current();
+        }
+        return failing;
+    }
+
+    private void read(Path path) throws IOException, GeneralSecurityException {
+        byte[] now = Files.readAllBytes(path);
+        if (Arrays.equals(now, content)) {
+            return;
+        }
+        List<Certificate> trusted = new ArrayList<>(
+                CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(now)));
+        if (trusted.isEmpty()) {
+            throw new CertificateException("it is empty");
+        }
+        if (withSystem) {
+            trusted.addAll(List.of(managerOf(null).getAcceptedIssuers()));
+        }
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        for (Certificate certificate : trusted) {
+            store.setCertificateEntry("authority-" + store.size(), certificate);
+        }
+        manager = managerOf(store);
+        content = now;
+    }
+
+    private static X509ExtendedTrustManager managerOf(KeyStore store) throws GeneralSecurityException {
+        TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+        factory.init(store);
+        return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+    }
+
+    private String unusable(Exception cause) {
+        String why = cause instanceof IOException ? "cannot be read" : "is not a PEM file of certificates";
+        return "the authority file " + file.orElseThrow() + " " + why + " (" + cause + ")";
+    }
+}

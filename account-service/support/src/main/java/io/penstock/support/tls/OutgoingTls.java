@@ -1,0 +1,93 @@
+package io.penstock.support.tls;
+
+import io.nats.client.Options;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+
+/**
+ * TLS for connections to nodes, other services and the identity provider. Host names are always checked, and a changed
+ * authority file applies to the next handshake. Thread-safe.
+ */
+public final class OutgoingTls {
+    private final Authorities authorities;
+    private final ServerCheck check;
+    private SSLContext context;
+
+    private OutgoingTls(Authorities authorities) {
+        this.authorities = authorities;
+        this.check = new ServerCheck(authorities);
+    }
+
+    /**
+     * Trusts the authorities of the file, or without one those of the JVM.
+     *
+     * @throws IllegalArgumentException when the file holds no certificates
+     */
+    public static OutgoingTls of(Optional<Path> caFile) {
+        return of(caFile, false);
+    }
+
+    /** @param withSystem whether the JVM's authorities are trusted beside those of the file */
+    public static OutgoingTls of(Optional<Path> caFile, boolean withSystem) {
+        return new OutgoingTls(new Authorities(caFile, withSystem));
+    }
+
+    public TrustManager trustManager() {
+        return check;
+    }
+
+    public synchronized SSLContext sslContext() {
+        if (context == null) {
+            try {
+                SSLContext made = SSLContext.getInstance("TLS");
+                made.init(clientKeys(), new TrustManager[] {check}, null);
+                context = made;
+            } catch (GeneralSecurityException | IOException e) {
+                throw new IllegalStateException("TLS cannot be set up: " + e.getMessage(), e);
+            }
+        }
+        return context;
+    }
+
+    /** Sets the servers. If one of the URLs asks for TLS, all connections require it. */
+    public Options.Builder nats(Options.Builder builder, List<String> urls) {
+        builder.servers(urls.toArray(String[]::new));
+        if (urls.stream().anyMatch(OutgoingTls::asksForTls)) {
+            // The default mode replaces a name with its addresses, which leaves no name to send or to check.
+            builder.sslContext(sslContext()).hostnameResolveMode(Options.HostnameResolveMode.HappyEyeballs);
+        }
+        return builder;
+    }
+
+    boolean isFailing() {
+        return authorities.isFailing();
+    }
+
+    private static boolean asksForTls(String url) {
+        String lower = url.strip().toLowerCase(Locale.ROOT);
+        return lower.startsWith("tls://") || lower.startsWith("wss://");
+    }
+
+    /** The client certificate of {@code javax.net.ssl.keyStore}, as the JVM's default context has it; else null. */
+    private static KeyManager[] clientKeys() throws GeneralSecurityException, IOException {
+        String store = System.getProperty("javax.net.ssl.keyStore", "");
+        if (store.isEmpty()) {
+            return null;
+        }
+        char[] password =
+                System.getProperty("javax.net.ssl.keyStorePassword", "").toCharArray();
+        KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        factory.init(KeyStore.getInstance(new File(store), password), password);
+        return factory.getKeyManagers();
+    }
+}

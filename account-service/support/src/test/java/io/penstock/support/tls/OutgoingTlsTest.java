@@ -1,0 +1,161 @@
+package io.penstock.support.tls;
+
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.nats.client.ErrorListener;
+import io.nats.client.Nats;
+import io.nats.client.Options;
+import io.smallrye.config.PropertiesConfigSource;
+import io.smallrye.config.SmallRyeConfig;
+import io.smallrye.config.SmallRyeConfigBuilder;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.X509KeyManager;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class OutgoingTlsTest {
+    private static final char[] PASSWORD = "p".toCharArray();
+
+    @TempDir
+    private static Path directory;
+
+    @BeforeAll
+    static void issue() throws Exception {
+        for (String name : List.of("a", "b")) {
+            openssl(
+                    "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=NAME"
+                            + " -addext subjectAltName=DNS:localhost -keyout NAME.key -out NAME.pem",
+                    name);
+            openssl("pkcs12 -export -name own -in NAME.pem -inkey NAME.key -passout pass:p -out NAME.p12", name);
+        }
+    }
+
+    private static void openssl(String arguments, String name) throws Exception {
+        String[] command = ("openssl " + arguments.replace("NAME", name)).split(" ", -1);
+        assertThat(new ProcessBuilder(command)
+                        .directory(directory.toFile())
+                        .start()
+                        .waitFor())
+                .isZero();
+    }
+
+    private static KeyStore store(String name) throws Exception {
+        return KeyStore.getInstance(directory.resolve(name + ".p12").toFile(), PASSWORD);
+    }
+
+    private static X509KeyManager keys(String name) throws Exception {
+        KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
+        keys.init(store(name), PASSWORD);
+        return (X509KeyManager) keys.getKeyManagers()[0];
+    }
+
+    /** Whether jnats gets through to a listener that greets as a node and shows this certificate. */
+    private static boolean connects(OutgoingTls tls, String host, String certificate) throws Exception {
+        SSLContext server = SSLContext.getInstance("TLS");
+        server.init(new X509KeyManager[] {keys(certificate)}, null, null);
+        try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Thread.ofVirtual().start(() -> greet(listener, server));
+            Options options = tls.nats(Options.builder(), List.of("tls://" + host + ":" + listener.getLocalPort()))
+                    .noReconnect()
+                    .connectionTimeout(Duration.ofMinutes(1))
+                    .errorListener(new ErrorListener() {})
+                    .build();
+            Nats.connect(options).close();
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    private static void greet(ServerSocket listener, SSLContext context) {
+        try (Socket plain = listener.accept()) {
+            plain.getOutputStream().write("INFO {\"tls_required\":true}\r\n".getBytes(StandardCharsets.US_ASCII));
+            Socket secure = context.getSocketFactory().createSocket(plain, null, true);
+            BufferedReader in =
+                    new BufferedReader(new InputStreamReader(secure.getInputStream(), StandardCharsets.US_ASCII));
+            for (String line = in.readLine(); line != null; line = in.readLine()) {
+                if (line.equals("PING")) {
+                    secure.getOutputStream().write("PONG\r\n".getBytes(StandardCharsets.US_ASCII));
+                }
+            }
+        } catch (IOException _) {
+            // The client refused the certificate.
+        }
+    }
+
+    @Test
+    void checksNameAndAuthorityAndFollowsTheFile() throws Exception {
+        Path file = Files.copy(directory.resolve("a.pem"), directory.resolve("ca.pem"));
+        OutgoingTls tls = OutgoingTls.of(Optional.of(file));
+        assertThat(connects(tls, "localhost", "a")).isTrue();
+        assertThat(connects(tls, "127.0.0.1", "a")).isFalse();
+        assertThat(connects(tls, "localhost", "b")).isFalse();
+
+        Files.writeString(file, Files.readString(directory.resolve("b.pem")).substring(0, 100));
+        assertThat(connects(tls, "localhost", "a")).isTrue();
+        assertThat(tls.isFailing()).isTrue();
+
+        Files.copy(directory.resolve("b.pem"), file, REPLACE_EXISTING);
+        assertThat(connects(tls, "localhost", "b")).isTrue();
+        assertThat(connects(tls, "localhost", "a")).isFalse();
+        assertThat(tls.isFailing()).isFalse();
+    }
+
+    @Test
+    void trustsTheJvmsAuthoritiesOnlyWithoutAFileOrOnRequest() {
+        Optional<Path> file = Optional.of(directory.resolve("a.pem"));
+        int system = new Authorities(Optional.empty(), false).current().getAcceptedIssuers().length;
+        assertThat(new Authorities(file, false).current().getAcceptedIssuers()).hasSize(1);
+        assertThat(new Authorities(file, true).current().getAcceptedIssuers()).hasSize(system + 1);
+    }
+
+    @Test
+    void namesAFileWithoutCertificates() {
+        assertThatThrownBy(() -> OutgoingTls.of(Optional.of(directory.resolve("a.key"))))
+                .hasMessageContaining("a.key is not a PEM file of certificates");
+        assertThatThrownBy(() -> OutgoingTls.of(Optional.of(directory.resolve("none.pem"))))
+                .hasMessageContaining("none.pem cannot be read");
+    }
+
+    @Test
+    void aListenerTakesOnlyAKeyThatBelongsToItsCertificate() throws Exception {
+        assertThat(ServedCertificates.of(store("a"), keys("a"))).hasSize(1);
+        assertThatThrownBy(() -> ServedCertificates.of(store("a"), keys("b"))).hasMessageContaining("does not belong");
+    }
+
+    @Test
+    void pointsQuarkusClientsAtTheFileOnlyWhenThereIsOne() {
+        String oidc = "quarkus.oidc.tls.tls-configuration-name";
+        assertThat(config(Map.of()).getOptionalValue(oidc, String.class)).isEmpty();
+        SmallRyeConfig config = config(Map.of(TlsDefaults.CA_FILE, "ca.pem"));
+        assertThat(config.getValue(oidc, String.class)).isEqualTo(TlsDefaults.OUTGOING);
+        assertThat(config.getValue("quarkus.mailer.tls", Boolean.class)).isFalse();
+        assertThat(config(Map.of(TlsDefaults.CA_FILE, "ca.pem", oidc, "own")).getValue(oidc, String.class))
+                .isEqualTo("own");
+    }
+
+    private static SmallRyeConfig config(Map<String, String> values) {
+        return new SmallRyeConfigBuilder()
+                .withSources(new PropertiesConfigSource(values, "test", 100))
+                .withCustomizers(new TlsDefaults())
+                .build();
+    }
+}
