@@ -11,7 +11,7 @@ import java.util.Set;
  *
  * <p>It lives in memory: after a restart a captured statement could be used again until it expires.
  */
-final class ReplayGuard {
+final class ReplayGuard implements UsedStatements {
     /** More statements than this within one life mean something is badly wrong; further ones are refused. */
     static final int MAX_PER_GENERATION = 100_000;
 
@@ -23,6 +23,11 @@ final class ReplayGuard {
 
     ReplayGuard(Duration keep) {
         this.keep = keep;
+    }
+
+    @Override
+    public boolean firstUse(String id, Instant validUntil, Instant now) {
+        return firstUse(id, now);
     }
 
     /** Whether this statement is seen for the first time. */

@@ -1,6 +1,9 @@
 package io.penstock.statement;
 
 import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** The key that two services share to sign and verify statements. */
 public final class StatementSecret {
@@ -24,6 +27,14 @@ public final class StatementSecret {
             throw new IllegalArgumentException(key + " must be 32 bytes in base64, it is " + bytes.length);
         }
         return new StatementSecret(bytes);
+    }
+
+    /** Reads the secret under {@code key} and the second accepted value under {@code key-alternate}, if it is set. */
+    public static List<StatementSecret> accepted(String key, String base64, Optional<String> alternate) {
+        return Stream.concat(
+                        Stream.of(parse(key, base64)),
+                        alternate.map(value -> parse(key + "-alternate", value)).stream())
+                .toList();
     }
 
     byte[] bytes() {

@@ -12,6 +12,7 @@ import java.text.ParseException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -27,10 +28,10 @@ public final class StatementVerifier {
     private static final int MAX_LENGTH = 8192;
 
     private final String issuer;
-    private final byte[] secret;
+    private final List<StatementSecret> secrets;
     private final Duration maxAge;
     private final Duration skew;
-    private final ReplayGuard replays;
+    private final UsedStatements used;
 
     /**
      * What of a request is signed.
@@ -40,27 +41,35 @@ public final class StatementVerifier {
      */
     public record Request(String method, String path, String query, byte[] body) {}
 
+    /** A verifier for one process, which remembers used statements in memory. */
     public StatementVerifier(String issuer, StatementSecret secret, Duration maxAge, Duration skew) {
+        this(issuer, List.of(secret), maxAge, skew, new ReplayGuard(maxAge.plus(skew.multipliedBy(2))));
+    }
+
+    /** @param secrets a statement may be signed with any of them */
+    public StatementVerifier(
+            String issuer, List<StatementSecret> secrets, Duration maxAge, Duration skew, UsedStatements used) {
         this.issuer = issuer;
-        this.secret = secret.bytes();
+        this.secrets = List.copyOf(secrets);
         this.maxAge = maxAge;
         this.skew = skew;
-        this.replays = new ReplayGuard(maxAge.plus(skew.multipliedBy(2)));
+        this.used = used;
     }
 
     public Statement verify(String token, Request request, Instant now) throws StatementRejectedException {
         if (token == null || token.isEmpty()) {
             throw new StatementRejectedException("statement_missing", "the request carries no Penstock-Statement");
         }
-        Map<String, Object> claims = authentic(token);
+        JWSObject jws = authentic(token);
         try {
+            Map<String, Object> claims = JSONObjectUtils.parse(jws.getPayload().toString());
             require(issuer.equals(JSONObjectUtils.getString(claims, "iss")), "another issuer");
-            checkTimes(claims, now);
+            Instant validUntil = checkTimes(claims, now);
             require(request.method().equals(JSONObjectUtils.getString(claims, "htm")), "another method");
             checkPath(JSONObjectUtils.getString(claims, "htu"), request);
             require(bodyHash(request.body()).equals(JSONObjectUtils.getString(claims, "bsh")), "another body");
             Statement statement = new Statement(text(claims, "sub"), text(claims, "act"), text(claims, "rid"));
-            if (!SAFE_METHODS.contains(request.method()) && !replays.firstUse(token, now)) {
+            if (!SAFE_METHODS.contains(request.method()) && !used.firstUse(id(jws), validUntil, now)) {
                 throw new StatementRejectedException("statement_replayed", "the statement was used before");
             }
             return statement;
@@ -69,16 +78,16 @@ public final class StatementVerifier {
         }
     }
 
-    private Map<String, Object> authentic(String token) throws StatementRejectedException {
+    private JWSObject authentic(String token) throws StatementRejectedException {
         if (token.length() > MAX_LENGTH) {
             throw new StatementRejectedException("statement_invalid", "the statement is too long");
         }
         try {
             JWSObject jws = JWSObject.parse(token);
-            if (!jws.getHeader().getAlgorithm().equals(JWSAlgorithm.HS256) || !jws.verify(new MACVerifier(secret))) {
+            if (!jws.getHeader().getAlgorithm().equals(JWSAlgorithm.HS256) || !isSigned(jws)) {
                 throw new StatementRejectedException("statement_invalid", "the signature of the statement is wrong");
             }
-            return JSONObjectUtils.parse(jws.getPayload().toString());
+            return jws;
         } catch (ParseException e) {
             throw new StatementRejectedException("statement_invalid", "the statement is not a compact JWS");
         } catch (JOSEException e) {
@@ -86,7 +95,23 @@ public final class StatementVerifier {
         }
     }
 
-    private void checkTimes(Map<String, Object> claims, Instant now) throws ParseException, StatementRejectedException {
+    private boolean isSigned(JWSObject jws) throws JOSEException {
+        for (StatementSecret secret : secrets) {
+            if (jws.verify(new MACVerifier(secret.bytes()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** The signature is left out, because base64 has several spellings of one signature. */
+    private static String id(JWSObject jws) {
+        return bodyHash(jws.getSigningInput());
+    }
+
+    /** Returns the last moment at which the statement is accepted. */
+    private Instant checkTimes(Map<String, Object> claims, Instant now)
+            throws ParseException, StatementRejectedException {
         Instant issued = Instant.ofEpochSecond(JSONObjectUtils.getLong(claims, "iat"));
         Instant expires = Instant.ofEpochSecond(JSONObjectUtils.getLong(claims, "exp"));
         if (issued.isAfter(now.plus(skew))) {
@@ -98,6 +123,7 @@ public final class StatementVerifier {
         if (now.isAfter(expires.plus(skew))) {
             throw new StatementRejectedException("statement_expired", "the statement is expired");
         }
+        return expires.plus(skew);
     }
 
     private static void checkPath(String signed, Request request) throws StatementRejectedException {

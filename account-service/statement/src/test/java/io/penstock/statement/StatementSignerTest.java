@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class StatementSignerTest {
@@ -43,5 +45,36 @@ class StatementSignerTest {
         assertThatThrownBy(() -> StatementSecret.parse("some.key", "AAAA"))
                 .hasMessage("some.key must be 32 bytes in base64, it is 3");
         assertThatThrownBy(() -> StatementSecret.parse("some.key", "?")).hasMessageContaining("is not base64");
+    }
+
+    @Test
+    void anotherSpellingOfTheSignatureIsTheSameStatement() throws StatementRejectedException {
+        String token = new StatementSigner("billing", SECRET).sign(WHO, "POST", "/a", BODY, NOW);
+        verifier.verify(token, REQUEST, NOW);
+
+        assertThatThrownBy(() -> verifier.verify(token + "=", REQUEST, NOW)).hasMessageContaining("used before");
+    }
+
+    @Test
+    void acceptsTheAlternateSecretAndNoThird() throws StatementRejectedException {
+        List<StatementSecret> accepted = StatementSecret.accepted("key", secret('a'), Optional.of(secret('b')));
+        StatementVerifier both = new StatementVerifier(
+                "billing", accepted, Duration.ofSeconds(60), Duration.ZERO, new ReplayGuard(Duration.ofMinutes(1)));
+
+        assertThat(both.verify(signedWith('a'), REQUEST, NOW)).isEqualTo(WHO);
+        assertThat(both.verify(signedWith('b'), REQUEST, NOW)).isEqualTo(WHO);
+        assertThatThrownBy(() -> both.verify(signedWith('c'), REQUEST, NOW)).hasMessageContaining("signature");
+        assertThatThrownBy(() -> StatementSecret.accepted("key", secret('a'), Optional.of("c2hvcnQ=")))
+                .hasMessageContaining("key-alternate must be 32 bytes");
+    }
+
+    private static String signedWith(char letter) {
+        return new StatementSigner("billing", StatementSecret.parse("key", secret(letter)))
+                .sign(WHO, "POST", "/a", BODY, NOW);
+    }
+
+    private static String secret(char letter) {
+        return Base64.getEncoder()
+                .encodeToString(String.valueOf(letter).repeat(32).getBytes(UTF_8));
     }
 }

@@ -11,6 +11,7 @@ import io.penstock.billing.store.Sql;
 import io.penstock.billing.store.Transactions;
 import io.penstock.billing.subscription.SubscriptionChanged;
 import io.quarkus.runtime.StartupEvent;
+import io.quarkus.scheduler.Scheduled;
 import jakarta.enterprise.context.ApplicationScoped;
 import jakarta.enterprise.event.Observes;
 import java.nio.charset.StandardCharsets;
@@ -62,6 +63,12 @@ class StaleMarks {
 
     /** The catalogue may have changed while billing was down. */
     void started(@Observes StartupEvent start) {
+        catalogChanged(new CatalogChanged());
+    }
+
+    /** During a rollout, a process with the previous catalogue may have taken the marks and then stopped. */
+    @Scheduled(every = "1m", delayed = "1m", concurrentExecution = Scheduled.ConcurrentExecution.SKIP)
+    void markOutdated() {
         catalogChanged(new CatalogChanged());
     }
 

@@ -1,5 +1,6 @@
 package io.penstock.billing.web;
 
+import io.penstock.statement.SharedUsedStatements;
 import io.penstock.statement.StatementRejectedException;
 import io.penstock.statement.StatementSecret;
 import io.penstock.statement.StatementSigner;
@@ -12,6 +13,8 @@ import java.io.IOException;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
+import javax.sql.DataSource;
 import org.eclipse.microprofile.config.inject.ConfigProperty;
 import org.jboss.logging.Logger;
 import org.jboss.resteasy.reactive.server.ServerRequestFilter;
@@ -28,9 +31,17 @@ class StatementFilter {
     private final StatementVerifier verifier;
     private final Caller caller;
 
-    StatementFilter(@ConfigProperty(name = SECRET_KEY) String secret, Caller caller) {
-        this.verifier =
-                new StatementVerifier("control-plane", StatementSecret.parse(SECRET_KEY, secret), MAX_AGE, CLOCK_SKEW);
+    StatementFilter(
+            @ConfigProperty(name = SECRET_KEY) String secret,
+            @ConfigProperty(name = SECRET_KEY + "-alternate") Optional<String> alternate,
+            DataSource database,
+            Caller caller) {
+        this.verifier = new StatementVerifier(
+                "control-plane",
+                StatementSecret.accepted(SECRET_KEY, secret, alternate),
+                MAX_AGE,
+                CLOCK_SKEW,
+                new SharedUsedStatements(database, "billing.used_statement"));
         this.caller = caller;
     }
 

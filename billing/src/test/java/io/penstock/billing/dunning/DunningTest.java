@@ -182,6 +182,21 @@ class DunningTest extends PayingTest {
     }
 
     @Test
+    void severalProcessesSuspendOnce() {
+        List<Org> orgs = Stream.generate(this::payingOrg).limit(3).toList();
+        orgs.forEach(org -> issue(org, 2900));
+        clock.advance(Duration.ofDays(29));
+
+        inFourProcesses(dunning::round);
+
+        for (Org org : orgs) {
+            assertThat(standing(org)).isEqualTo(SUSPENDED);
+            assertThat(mails(org, "Payment overdue")).hasSize(1);
+            assertThat(accruals(org)).containsExactly("STORAGE_ONLY");
+        }
+    }
+
+    @Test
     void case20PayingWhileTheSuspensionRunsEndsActive() {
         List<Org> orgs = Stream.generate(this::payingOrg).limit(12).toList();
         List<String> invoices = orgs.stream().map(org -> issue(org, 2900)).toList();

@@ -29,6 +29,9 @@ import org.junit.jupiter.api.Test;
 @QuarkusTest
 class EntitlementTest extends PayingTest {
     @Inject
+    StaleMarks marks;
+
+    @Inject
     Event<CatalogChanged> catalogChanges;
 
     @Test
@@ -155,6 +158,18 @@ class EntitlementTest extends PayingTest {
         entitlements.round();
         assertThat(poll(before, 500).findValuesAsText("org_id")).containsExactly(affected.id());
         assertThat(inFeed(affected, before).at("/plan/name").asText()).isEqualTo("Free");
+    }
+
+    @Test
+    void anEntitlementFromAProcessWithThePreviousCatalogueIsComputedAgain() {
+        Org org = newOrg();
+        long before = latestGeneration();
+        transactions.worker(() -> sql.update(
+                "update entitlement set plan_digest = 'old', content = replace(content, 'Free', 'Gratis') where org_id = ?",
+                org.id()));
+        marks.markOutdated();
+        entitlements.round();
+        assertThat(inFeed(org, before).at("/plan/name").asText()).isEqualTo("Free");
     }
 
     @Test

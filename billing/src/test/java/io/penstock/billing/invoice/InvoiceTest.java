@@ -143,7 +143,7 @@ class InvoiceTest extends InvoicingTest {
         assertThat(late.creditsApplied()).isEqualTo(300);
         assertThat(late.amountDue()).isEqualTo(500);
 
-        credits.expire();
+        inFourProcesses(credits::expire);
         assertThat(balance(org, LedgerAccount.CUSTOMER_CREDIT)).isZero();
         assertThat(balance(org, LedgerAccount.GOODWILL)).isEqualTo(1300);
     }

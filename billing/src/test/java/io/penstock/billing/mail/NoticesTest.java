@@ -10,6 +10,7 @@ import io.quarkus.test.junit.QuarkusTest;
 import jakarta.inject.Inject;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 @QuarkusTest
@@ -40,6 +41,29 @@ class NoticesTest extends BillingTest {
         assertThat(mailbox.getMailsSentTo(org.ownerEmail()))
                 .extracting(Mail::getSubject)
                 .containsExactly("Budget Bcc: x");
+    }
+
+    @Test
+    void severalProcessesSendEachMailOnce() {
+        Org org = newOrg();
+        List<String> subjects = IntStream.range(0, 8).mapToObj(i -> "Mail " + i).toList();
+        inFourProcesses(() -> transactions.change(org.id(), () -> {
+            subjects.forEach(subject -> notices.send(org.id(), subject, subject, "text"));
+            return null;
+        }));
+
+        await().atMost(Duration.ofMinutes(2)).until(() -> {
+            inFourProcesses(sender::round);
+            return transactions
+                    .tenant(
+                            org.id(),
+                            () -> sql.list("select key from notice where next_at is not null", row -> row.getString(1)))
+                    .isEmpty();
+        });
+
+        assertThat(transactions.tenant(org.id(), () -> sql.list("select attempts from notice", row -> row.getInt(1))))
+                .hasSameSizeAs(subjects)
+                .containsOnly(1);
     }
 
     @Test

@@ -16,6 +16,10 @@ import java.net.URI;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 
 /**
@@ -91,6 +95,16 @@ public abstract class BillingTest {
                 {"legal_name":"Example Ltd","address_line1":"1 Main Street","city":"Łódź","country":"%s","currency":"%s"}
                 """.formatted(country, currency);
         api().put(org.path("/billing-profile"), profile).expect(200);
+    }
+
+    /** Runs a job in four threads at once. A job keeps no state in memory, so this is what four processes would do. */
+    protected static void inFourProcesses(Runnable job) {
+        try (ExecutorService threads = Executors.newFixedThreadPool(4)) {
+            Stream.generate(() -> CompletableFuture.runAsync(job, threads))
+                    .limit(4)
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
     }
 
     /** Moves the clock to the first instant of the next month. It keeps running from there. */
